@@ -98,10 +98,6 @@ public final class ChannelRegistry {
         return channels.values();
     }
 
-    public boolean hasLookups() {
-        return all().stream().anyMatch(channel -> channel.config().hasLookup());
-    }
-
     /** Returns the channels that consume at least one Pub/Sub subscription. */
     public Collection<RegisteredChannel> consuming() {
         return all().stream()

@@ -3,7 +3,6 @@ package io.github.flowablepubsub.correlation;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.events.Tracing;
-import io.github.flowablepubsub.guard.UnlockedBranches;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
@@ -22,7 +21,6 @@ import org.flowable.eventsubscription.api.EventSubscription;
 public final class ManualDelivery {
 
     private final Receivers receivers;
-    private final UnlockedBranches branches;
     private final ReceiverSearch search;
     private final AppConsumers appConsumers;
     private final MessageReader reader;
@@ -31,14 +29,12 @@ public final class ManualDelivery {
 
     ManualDelivery(
             Receivers receivers,
-            UnlockedBranches branches,
             ReceiverSearch search,
             AppConsumers appConsumers,
             MessageReader reader,
             EventDefinitions definitions,
             Tracing tracing) {
         this.receivers = receivers;
-        this.branches = branches;
         this.search = search;
         this.appConsumers = appConsumers;
         this.reader = reader;
@@ -69,7 +65,7 @@ public final class ManualDelivery {
         }
         boolean unused = tracing.correlate(channel.id(), channel.config().subscriptions(), message, () -> {
             route.deliver(to);
-            branches.updateScopes();
+            UnlockedBranches.check(locks);
             return appConsumers.handle(route.event);
         });
         return RowChange.delivered(new Triggered(TriggeredReceivers.of(to))).withNote(parsed.note());

@@ -2,7 +2,6 @@ package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.guard.Tokens;
 import io.github.flowablepubsub.store.InboxSession;
-import java.util.List;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +18,5 @@ record StoredTokens(Receivers receivers) implements Tokens {
     public boolean isResting(ExecutionEntity token) {
         return InboxSession.of(Context.getCommandContext()).engine().countResting(token.getId(), token.getRevision())
                 > 0;
-    }
-
-    @Override
-    public List<String> withDueJob(String rootInstance) {
-        return InboxSession.of(Context.getCommandContext()).engine().executionsWithDueJob(rootInstance);
     }
 }

@@ -133,7 +133,7 @@ final class Components {
         delivery = new DeliveryContext(
                 transactions,
                 channels,
-                new Correlator(engine, registry, reader, definitions, settings.tracing, channels::hasLookups),
+                new Correlator(engine, registry, reader, definitions, settings.tracing),
                 new CompositeFailureClassifier(settings.failureClassifier),
                 new RunningDeliveries(settings.stuckAfter, settings.deliveryTimeout),
                 new DeliveryReporter(events));

@@ -26,7 +26,6 @@ public final class LookupCalls {
     private final EntityCache cache = CommandContextUtil.getEntityCache();
     private final ReadRevisions revisions = new ReadRevisions();
     private final TriggerCheck triggers;
-    private final UnlockedBranches branches;
     private final InPlaceSaver changesInPlace;
 
     /**
@@ -35,14 +34,9 @@ public final class LookupCalls {
      * @param expression names the look-up in an error
      * @param changesInPlace creates the saver for {@link #actAndSaveChangesInPlace}
      */
-    public LookupCalls(
-            String expression,
-            Tokens tokens,
-            UnlockedBranches branches,
-            Function<ReadRevisions, InPlaceSaver> changesInPlace) {
+    public LookupCalls(String expression, Tokens tokens, Function<ReadRevisions, InPlaceSaver> changesInPlace) {
         this.expression = expression;
         this.triggers = new TriggerCheck(tokens, revisions);
-        this.branches = branches;
         this.changesInPlace = changesInPlace.apply(revisions);
         // The first call detaches the variables that a hook has read.
         ValueWatchers.saveNow(delivery);
@@ -71,18 +65,22 @@ public final class LookupCalls {
         return answer;
     }
 
-    /** Runs an action that the look-up has returned. The values and tasks that its calls return are copies. */
-    public void act(Runnable action) {
-        act(action, InPlaceSaver.NONE);
+    /**
+     * Runs an action that the look-up has returned. The values and tasks that its calls return are copies.
+     *
+     * @param afterCall runs in the command of each successful call, before Flowable writes its changes
+     */
+    public void act(Runnable action, Runnable afterCall) {
+        act(action, afterCall, InPlaceSaver.NONE);
     }
 
     /** Runs the action of a deprecated delivery, and saves what the look-up or the action has changed in place. */
-    public void actAndSaveChangesInPlace(Runnable action) {
-        act(action, changesInPlace);
+    public void actAndSaveChangesInPlace(Runnable action, Runnable afterCall) {
+        act(action, afterCall, changesInPlace);
     }
 
-    private void act(Runnable action, InPlaceSaver saver) {
-        InAction guard = new InAction(saver);
+    private void act(Runnable action, Runnable afterCall, InPlaceSaver saver) {
+        InAction guard = new InAction(afterCall, saver);
         boolean unused = guard.failures.watch(guard, () -> {
             action.run();
             return true;
@@ -130,9 +128,11 @@ public final class LookupCalls {
 
         private final CaughtFailures failures =
                 new CaughtFailures("action of the look-up " + Texts.printable(expression));
+        private final Runnable afterCall;
         private final InPlaceSaver saver;
 
-        InAction(InPlaceSaver saver) {
+        InAction(Runnable afterCall, InPlaceSaver saver) {
+            this.afterCall = afterCall;
             this.saver = saver;
         }
 
@@ -145,7 +145,9 @@ public final class LookupCalls {
                         () -> {
                             triggers.check(command);
                             saver.refreshArgumentsOf(command);
-                            return execute(command, call, failures);
+                            T result = execute(command, call, failures);
+                            afterCall.run();
+                            return result;
                         },
                         result -> saver.noteCall(command, result));
             });
@@ -154,9 +156,7 @@ public final class LookupCalls {
 
     private <T> T execute(Command<T> command, Supplier<T> call, CaughtFailures failures) {
         try {
-            T result = failures.allowingRefusal(() -> undoingRefusedClaim(call));
-            branches.updateScopes();
-            return result;
+            return failures.allowingRefusal(() -> undoingRefusedClaim(call));
         } catch (RuntimeException e) {
             if (failures.isRefusal(e)) {
                 revisions.requireCurrentTargetOf(command);

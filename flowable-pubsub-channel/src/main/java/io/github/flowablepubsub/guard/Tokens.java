@@ -1,7 +1,6 @@
 package io.github.flowablepubsub.guard;
 
 import io.github.flowablepubsub.Internal;
-import java.util.List;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +14,4 @@ public interface Tokens {
 
     /** Asks the database whether the token is unchanged, and has no job that would move it. */
     boolean isResting(ExecutionEntity token);
-
-    /** Returns the ids of the executions whose job is due or running, in a topmost caller and all that it has called. */
-    List<String> withDueJob(String rootInstance);
 }

@@ -14,7 +14,6 @@
  *   <li>{@code EntityChanges} tells whether a call has changed an instance.
  *   <li>{@code InnerTransactions} keeps Flowable's listeners out of the application's own transactions.
  *   <li>{@code ReadRevisions} extends optimistic locking over all calls.
- *   <li>{@code UnlockedBranches} extends it to the scope of an ended branch, because an action may lock no instance.
  *   <li>{@code JpaSessions} decides which session for JPA variables the calls share.
  *   <li>{@code ValueWatchers} keeps Flowable from saving a returned value after its call has ended.
  *   <li>{@code InPlaceSaver} lets the package {@code inplace} save such values for the deprecated deliveries.

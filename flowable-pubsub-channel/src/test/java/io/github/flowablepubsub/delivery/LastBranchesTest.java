@@ -17,16 +17,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.flowable.engine.RuntimeService;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.engine.runtime.Execution;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,7 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("extended")
 @Tag("one-per-instance")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LastBranchesTest {
     private static final String BY_TYPE = "{\"jsonField\": \"type\"}";
     private static final String OPERATOR = "operator";
@@ -44,20 +45,27 @@ class LastBranchesTest {
     private final Attempts attempts = new Attempts();
     private Lab lab;
     private Node second;
-    private boolean hasLookups;
 
     @BeforeAll
     void start() {
         Map<Object, Object> beans = Map.of(
-                "barrier", barrier,
-                "toInstance", lookup(Delivery::toInstance),
-                "withoutInstance", lookup((instance, action) -> Delivery.withoutInstance(action)));
+                "barrier",
+                barrier,
+                "triggerB",
+                (JavaDelegate) other -> runtime().trigger(tokenAt("b").getId()),
+                "toInstance",
+                lookup(Delivery::toInstance),
+                "withoutInstance",
+                lookup((instance, action) -> Delivery.withoutInstance(action)));
         lab = Lab.start(
                 TestDatabase.POSTGRES.create(), beans, settings -> settings.setTracing(attempts), attempts::watch);
-        lab.node.deployEvents(Map.of("a.event", Models.event("a"), "b.event", Models.event("b")));
+        lab.node.deployEvents(
+                Map.of("a.event", Models.event("a"), "b.event", Models.event("b"), "c.event", Models.event("c")));
         lab.channel("event", "{}", BY_TYPE)
                 .channel("broadcast", "{\"cardinality\": \"all\"}", BY_TYPE)
-                .channel(OPERATOR, "{\"parking\": {\"onArrival\": true}}", BY_TYPE);
+                .channel(OPERATOR, "{\"parking\": {\"onArrival\": true}}", BY_TYPE)
+                .lookupChannel("toInstance", BY_TYPE)
+                .lookupChannel("withoutInstance", BY_TYPE);
         String branches = "<startEvent id='begin'/><parallelGateway id='fork'/>" + Bpmn.path("begin", "fork")
                 + branch("a") + branch("b");
         String invoice = Models.userTask("invoice");
@@ -68,6 +76,7 @@ class LastBranchesTest {
                 invoice));
         lab.node.deployProcess(
                 Models.chain("embedded", "<subProcess id=\"sub\">" + branches + "</subProcess>", invoice));
+        lab.node.deployProcess(Models.chain("other", Models.catchEvent("c", "c"), Models.service("step", "triggerB")));
         second = lab.anotherNode();
     }
 
@@ -80,51 +89,76 @@ class LastBranchesTest {
 
     private static ReceiverLookup lookup(BiFunction<String, Runnable, Delivery> delivery) {
         return message -> {
-            RuntimeService runtime =
-                    CommandContextUtil.getProcessEngineConfiguration().getRuntimeService();
-            Execution token = runtime.createExecutionQuery()
-                    .activityId(message.eventKey())
-                    .singleResult();
-            return Optional.of(delivery.apply(token.getProcessInstanceId(), () -> runtime.trigger(token.getId())));
+            Execution token = tokenAt(message.eventKey());
+            return Optional.of(
+                    delivery.apply(token.getProcessInstanceId(), () -> runtime().trigger(token.getId())));
         };
+    }
+
+    private static Execution tokenAt(String activity) {
+        return runtime().createExecutionQuery().activityId(activity).singleResult();
+    }
+
+    private static RuntimeService runtime() {
+        return CommandContextUtil.getProcessEngineConfiguration().getRuntimeService();
+    }
+
+    @AfterEach
+    void deleteInstances() {
+        barrier.open();
+        Engines.deleteInstances(lab.node.engine);
     }
 
     @AfterAll
     void stop() {
-        barrier.open();
         second.close();
         lab.close();
     }
 
     @ParameterizedTest
-    @Order(1)
-    @ValueSource(strings = {"event", "broadcast", OPERATOR})
-    void theLockAloneLetsTheOrderGoOn(String channel) {
-        assertGoesOn(channel, "event", 2);
-    }
-
-    @ParameterizedTest
-    @Order(2)
     @CsvSource({
+        "event, event, 2",
+        "broadcast, event, 2",
+        OPERATOR + ", event, 2",
         "toInstance, event, 2",
         "toInstance, toInstance, 2",
-        // Without a lock, the loser has run its step before it is rolled back.
+        "withoutInstance, event, 2",
+        // These second messages lock the order only after their step, which is then rolled back.
         "withoutInstance, withoutInstance, 3",
-        "withoutInstance, event, 3",
         "broadcast, withoutInstance, 3",
         "toInstance, withoutInstance, 3"
     })
-    void theOrderGoesOnWithALookup(String firstChannel, String secondChannel, int steps) {
-        if (!hasLookups) {
-            lab.lookupChannel("toInstance", BY_TYPE).lookupChannel("withoutInstance", BY_TYPE);
-            second.close();
-            second = lab.anotherNode();
-            hasLookups = true;
-        }
-        assertGoesOn(firstChannel, secondChannel, steps);
+    void theOrderGoesOn(String firstChannel, String secondChannel, int steps) {
+        assertGoesOn(firstChannel, () -> lab.publish(secondChannel, Bpmn.body("b", "b", "")), steps);
     }
 
-    private void assertGoesOn(String firstChannel, String secondChannel, int steps) {
+    @Test
+    void theOrderGoesOnIfAMessageToAnotherInstanceEndsItsBranch() {
+        Supplier<String> throughAnotherInstance = () -> {
+            lab.startOrder("other", "other");
+            return lab.publish("event", Bpmn.body("c", "other", ""));
+        };
+        assertGoesOn("event", throughAnotherInstance, 3);
+    }
+
+    /** The application's transaction has loaded the scope, and would fail if the delivery had updated it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"event", "toInstance", "withoutInstance"})
+    void aMessageDuringAStepOfTheApplicationDoesNotFailThatStep(String channel) {
+        String instance = lab.startOrder("embedded", "4711");
+
+        lab.node.engine.getManagementService().executeCommand(command -> {
+            ExecutionEntity token = (ExecutionEntity) tokenAt("b");
+            assertThat(token.getParent().getActivityId()).isEqualTo("sub");
+            lab.inbox.messageInState(lab.publish(channel, Bpmn.body("a", "a", "")), "DONE");
+            runtime().trigger(token.getId());
+            return null;
+        });
+
+        assertThat(lab.tasks(instance)).isEqualTo(1);
+    }
+
+    private void assertGoesOn(String firstChannel, Supplier<String> secondMessage, int steps) {
         for (String process : List.of("caller", "embedded")) {
             String instance = lab.startOrder(process, "4711");
             barrier.close();
@@ -132,10 +166,10 @@ class LastBranchesTest {
             var operator =
                     CompletableFuture.runAsync(firstChannel.equals(OPERATOR) ? () -> deliverOnSecondNode(a) : () -> {});
             Lab.eventually("the first branch to end", () -> barrier.arrivals() == 1);
-            String b = lab.publish(secondChannel, Bpmn.body("b", "b", ""));
+            String b = secondMessage.get();
             Lab.eventually(
-                    "the second to end, or to be postponed",
-                    () -> barrier.arrivals() == 2 || attempts.steppedAside.count(b) >= 3);
+                    "the second to end, to be postponed, or to wait for the lock",
+                    () -> barrier.arrivals() == 2 || attempts.steppedAside.count(b) >= 3 || waitsForLock());
 
             barrier.open();
 
@@ -143,8 +177,14 @@ class LastBranchesTest {
             lab.inbox.messageInState(a, "DONE");
             lab.inbox.messageInState(b, "DONE");
             assertThat(lab.tasks(instance)).as(process).isEqualTo(1);
-            assertThat(barrier.arrivals()).as(process).isEqualTo(steps);
+            assertThat(barrier.calls()).as(process).isEqualTo(steps);
         }
+    }
+
+    /** Only a delivery that has already run its step waits for 45 seconds. */
+    private boolean waitsForLock() {
+        String waiting = "datname = current_database() and wait_event_type = 'Lock' and query like '%45s%'";
+        return lab.database.count("pg_stat_activity", waiting) > 0;
     }
 
     private void deliverOnSecondNode(String message) {

@@ -81,8 +81,7 @@ abstract class RunningJobContract {
     private final Multiset<String> calls = ConcurrentHashMultiset.create();
     private volatile CountDownLatch booking = new CountDownLatch(0);
     private volatile CountDownLatch delivery = new CountDownLatch(0);
-    private Lab withoutLookups;
-    private Lab withLookups;
+    private Lab lab;
     private SequentialReference stock;
 
     RunningJobContract(TestDatabase kind) {
@@ -98,29 +97,19 @@ abstract class RunningJobContract {
                 Context.getCommandContext().addCloseListener(new AfterRollback(delivery));
             }
         };
-        ReceiverLookup toInstance = message -> waiting(withLookups.node.engine)
-                .map(token -> Delivery.toInstance(
-                        token.getProcessInstanceId(), () -> trigger(withLookups.node.engine, token)));
-        ReceiverLookup withoutInstance = message -> waiting(withLookups.node.engine)
-                .map(token -> Delivery.withoutInstance(() -> trigger(withLookups.node.engine, token)));
+        ReceiverLookup toInstance = message -> waiting(lab.node.engine)
+                .map(token -> Delivery.toInstance(token.getProcessInstanceId(), () -> trigger(lab.node.engine, token)));
+        ReceiverLookup withoutInstance = message ->
+                waiting(lab.node.engine).map(token -> Delivery.withoutInstance(() -> trigger(lab.node.engine, token)));
         stock = new SequentialReference(newDatabase(), List.of(RunningJobModel.EVENT), step);
-        withoutLookups = startLab(Map.of("trace", step));
-        withLookups = startLab(Map.of(
-                        "trace",
-                        step,
-                        Route.LOOKUP.name(),
-                        toInstance,
-                        Route.LOOKUP_WITHOUT_INSTANCE.name(),
-                        withoutInstance))
+        Map<Object, Object> beans = Map.of(
+                "trace", step, Route.LOOKUP.name(), toInstance, Route.LOOKUP_WITHOUT_INSTANCE.name(), withoutInstance);
+        lab = Lab.start(newDatabase(), beans, settings -> settings, Engines::configure);
+        lab.node.deployEvents(Map.of("cancelled.event", Models.event(RunningJobModel.EVENT)));
+        lab.channel(Route.EVENT.name(), "{}", FIXED_EVENT)
+                .messageChannel(Route.BPMN_MESSAGE.name(), RunningJobModel.RECEIVER, "auftragId", "{}", FIXED_EVENT)
                 .lookupChannel(Route.LOOKUP.name(), FIXED_EVENT)
                 .lookupChannel(Route.LOOKUP_WITHOUT_INSTANCE.name(), FIXED_EVENT);
-    }
-
-    private Lab startLab(Map<Object, Object> beans) {
-        Lab lab = Lab.start(newDatabase(), beans, settings -> settings, Engines::configure);
-        lab.node.deployEvents(Map.of("cancelled.event", Models.event(RunningJobModel.EVENT)));
-        return lab.channel(Route.EVENT.name(), "{}", FIXED_EVENT)
-                .messageChannel(Route.BPMN_MESSAGE.name(), RunningJobModel.RECEIVER, "auftragId", "{}", FIXED_EVENT);
     }
 
     private Database newDatabase() {
@@ -137,8 +126,7 @@ abstract class RunningJobContract {
     @AfterAll
     void stop() {
         threads.shutdownNow();
-        withoutLookups.close();
-        withLookups.close();
+        lab.close();
         stock.close();
     }
 
@@ -152,14 +140,11 @@ abstract class RunningJobContract {
 
     private void compare(long seed) {
         Route route = Route.values()[Math.floorMod(seed, Route.values().length)];
-        // A look-up on any channel changes how the other routes end a branch.
-        boolean isLookup = route == Route.LOOKUP || route == Route.LOOKUP_WITHOUT_INSTANCE;
-        Lab lab = isLookup || seed % 3 == 0 ? withLookups : withoutLookups;
         String order = "order" + seed;
         RunningJobModel model = new RunningJobModel(seed, order, route != Route.EVENT);
 
         Result expected = play(model, order, stock.engine, stock.database, () -> sendToStock(route, order));
-        Result actual = play(model, order, lab.node.engine, lab.database, () -> publish(lab, route, order));
+        Result actual = play(model, order, lab.node.engine, lab.database, () -> publish(route, order));
 
         String what = "seed %s, %s:%n%s".formatted(seed, route, model.xml());
         assertThat(actual.state()).as("the state, with %s", what).isEqualTo(expected.state());
@@ -203,7 +188,7 @@ abstract class RunningJobContract {
             booking.countDown();
             delivery.countDown();
             // A look-up would offer a message that came too late to the next model.
-            withLookups.inbox.sql("delete from FLW_PUBSUB_INBOX");
+            lab.inbox.sql("delete from FLW_PUBSUB_INBOX");
             Engines.deleteInstances(engine);
         }
     }
@@ -223,7 +208,7 @@ abstract class RunningJobContract {
         return waits > 0;
     }
 
-    private static Callable<Boolean> publish(Lab lab, Route route, String order) {
+    private Callable<Boolean> publish(Route route, String order) {
         lab.publish(route.name(), Bpmn.body(RunningJobModel.EVENT, order, TEXT));
         String over = "CORRELATION_KEY_ = '" + order + "' and STATE_ in ('DONE', 'WAITING')";
         return () -> lab.database.count("FLW_PUBSUB_INBOX", over) == 1;

@@ -11,10 +11,12 @@ import org.flowable.engine.delegate.JavaDelegate;
 
 /** A step that holds its command after all following elements have run, and before anything is written. */
 public final class CommitBarrier implements JavaDelegate {
+    private final AtomicInteger calls = new AtomicInteger();
     private final AtomicInteger arrivals = new AtomicInteger();
     private volatile CountDownLatch opened = new CountDownLatch(0);
 
     public void close() {
+        calls.set(0);
         arrivals.set(0);
         opened = new CountDownLatch(1);
     }
@@ -24,12 +26,18 @@ public final class CommitBarrier implements JavaDelegate {
     }
 
     /** Returns how often the step has run since the barrier was closed. */
+    public int calls() {
+        return calls.get();
+    }
+
+    /** Returns how many commands have reached the barrier since it was closed. */
     public int arrivals() {
         return arrivals.get();
     }
 
     @Override
     public void execute(DelegateExecution execution) {
+        calls.incrementAndGet();
         Context.getCommandContext().addCloseListener(new CloseListener() {
             @Override
             public void closing(CommandContext context) {

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.TestFactory;
  * Runs randomly generated scenarios (see {@code History}) on two nodes. Then ends the simulated faults, and checks
  * {@link OutcomeInvariant}, {@link OrderInvariant}, {@link ProgressInvariant}, {@link IdleInvariant} and the
  * {@link Outbox}. A seed determines the steps but not the threads' timing, so reproducing a race may take several runs.
- * Every fifteenth seed also runs an {@link OrderStream}, as many a {@link TimeoutRace}, a {@link BranchRace} and a
- * {@link CancellationRace}, every fourth seed a scenario with plain BPMN messages ({@link MessageModel}), and every sixth
- * seed one with a look-up ({@link LookupModel}).
+ * Every fifteenth seed also runs an {@link OrderStream}, as many a {@link TimeoutRace}, a {@link BranchRace}, a
+ * {@link SignalRace} and a {@link CancellationRace}, every fourth seed a scenario with plain BPMN messages
+ * ({@link MessageModel}), and every sixth seed one with a look-up ({@link LookupModel}).
  *
  * <ul>
  *   <li>{@code -Dsystem.seed=S}: the first seed
@@ -90,6 +90,14 @@ class SystemTest {
                         "seed " + seed,
                         () -> playRace(
                                 CancellationRace::deployEvent, nodes -> new CancellationRace(nodes, seed).play())));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> anOrderGoesOnIfAMessageAndASignalEndItsLastBranches() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 4)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed,
+                        () -> playRace(SignalRace::deployModels, nodes -> new SignalRace(nodes, seed).play())));
     }
 
     private static LongStream seeds() {
