@@ -4,9 +4,11 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceLockMapper;
 import io.github.flowablepubsub.store.InstanceLockMapper.LockTimeout;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.flowable.bpmn.model.BoundaryEvent;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.common.engine.api.FlowableOptimisticLockingException;
 import org.flowable.common.engine.impl.context.Context;
@@ -23,10 +25,10 @@ final class UnlockedBranches {
     private UnlockedBranches() {}
 
     /**
-     * Locks each such instance of the current command now, and confirms that its other branches are still alive. It
+     * Locks each such instance of the current command now, and confirms that the scope still has a token. It
      * writes none of Flowable's rows, so it disturbs no running job.
      *
-     * @throws FlowableOptimisticLockingException if one of those branches has ended meanwhile, or the lock stays busy
+     * @throws FlowableOptimisticLockingException if its other branches have ended meanwhile, or the lock stays busy
      */
     static void check(InstanceLocks locks) {
         List<ExecutionEntity> executions = CommandContextUtil.getEntityCache().findInCache(ExecutionEntity.class);
@@ -35,16 +37,31 @@ final class UnlockedBranches {
                 .map(ExecutionEntity::getParent)
                 .filter(Objects::nonNull)
                 // Flowable itself counts the completed instances of a multi-instance root.
-                .filter(scope -> isStoredAndAlive(scope) && !scope.isMultiInstanceRoot())
+                .filter(scope -> !scope.isInserted() && !scope.isDeleted() && !scope.isMultiInstanceRoot())
                 .distinct()
                 .sorted(Comparator.comparing(ExecutionEntity::getProcessInstanceId))
                 .toList();
         for (ExecutionEntity scope : scopes) {
-            locks.missingLockOf(scope.getProcessInstanceId()).ifPresent(root -> {
-                InboxSession session = InboxSession.of(Context.getCommandContext());
-                lock(session, root);
-                requireOtherBranches(session, scope, executions);
-            });
+            locks.missingLockOf(scope.getProcessInstanceId()).ifPresent(root -> requireToken(scope, root, executions));
+        }
+    }
+
+    private static void requireToken(ExecutionEntity scope, String root, List<ExecutionEntity> seen) {
+        List<ExecutionEntity> tokens =
+                seen.stream().filter(execution -> isTokenOf(scope, execution)).toList();
+        if (tokens.isEmpty() || tokens.stream().anyMatch(ExecutionEntity::isInserted)) {
+            return; // The scope does not depend on a token that another transaction can end.
+        }
+        InboxSession session = InboxSession.of(Context.getCommandContext());
+        lock(session, root);
+        // Also asks for a token by its id, because this command may have moved all of them here, as a boundary event
+        // does.
+        Set<String> stored = new HashSet<>(
+                session.engine().childrenAnd(scope.getId(), tokens.get(0).getId()));
+        seen.stream().filter(execution -> !isTokenOf(scope, execution)).forEach(other -> stored.remove(other.getId()));
+        if (stored.isEmpty()) {
+            throw new FlowableOptimisticLockingException("Another transaction has ended the other branches of instance "
+                    + scope.getProcessInstanceId() + " at the same time");
         }
     }
 
@@ -54,8 +71,13 @@ final class UnlockedBranches {
                 && last.getOutgoingFlows().isEmpty();
     }
 
-    private static boolean isStoredAndAlive(ExecutionEntity execution) {
-        return !execution.isInserted() && !execution.isDeleted();
+    /** A scope's event scopes and its own boundary events only listen. */
+    private static boolean isTokenOf(ExecutionEntity scope, ExecutionEntity execution) {
+        return scope.getId().equals(execution.getParentId())
+                && !execution.isDeleted()
+                && !execution.isEventScope()
+                && !(execution.getCurrentFlowElement() instanceof BoundaryEvent event
+                        && event.getAttachedToRefId().equals(scope.getActivityId()));
     }
 
     /** Waits for the lock, because a rollback would repeat the delivery's steps. The database ends a deadlock. */
@@ -67,17 +89,6 @@ final class UnlockedBranches {
                     ? new FlowableOptimisticLockingException(
                             "This message ends a branch of instance " + root + ", in which another delivery is running")
                     : e;
-        }
-    }
-
-    private static void requireOtherBranches(InboxSession session, ExecutionEntity scope, List<ExecutionEntity> seen) {
-        Set<String> stored = session.engine().childExecutions(scope.getId());
-        boolean oneHasEnded = seen.stream()
-                .filter(execution -> scope.getId().equals(execution.getParentId()) && isStoredAndAlive(execution))
-                .anyMatch(branch -> !stored.contains(branch.getId()));
-        if (oneHasEnded) {
-            throw new FlowableOptimisticLockingException("Another transaction has ended a branch of instance "
-                    + scope.getProcessInstanceId() + " at the same time");
         }
     }
 }

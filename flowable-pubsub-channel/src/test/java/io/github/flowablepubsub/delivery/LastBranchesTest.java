@@ -66,18 +66,24 @@ class LastBranchesTest {
                 .channel(OPERATOR, "{\"parking\": {\"onArrival\": true}}", BY_TYPE)
                 .lookupChannel("toInstance", BY_TYPE)
                 .lookupChannel("withoutInstance", BY_TYPE);
-        String branches = "<startEvent id='begin'/><parallelGateway id='fork'/>" + Bpmn.path("begin", "fork")
-                + branch("a") + branch("b");
         String invoice = Models.userTask("invoice");
-        lab.node.deployProcess(Models.definitions("called", branches));
+        lab.node.deployProcess(Models.definitions("called", branches()));
         lab.node.deployProcess(Models.chain(
                 "caller",
                 "<callActivity id=\"call\" calledElement='called' flowable:inheritVariables='true'/>",
                 invoice));
-        lab.node.deployProcess(
-                Models.chain("embedded", "<subProcess id=\"sub\">" + branches + "</subProcess>", invoice));
+        String subProcess = "<subProcess id=\"sub\">" + branches() + "</subProcess>";
+        lab.node.deployProcess(Models.chain("embedded", subProcess, invoice));
+        String timer =
+                "<boundaryEvent id='timer' attachedToRef='sub'><timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition></boundaryEvent>";
+        lab.node.deployProcess(Models.definitions("withTimer", Models.chainOf(subProcess, invoice) + timer));
         lab.node.deployProcess(Models.chain("other", Models.catchEvent("c", "c"), Models.service("step", "triggerB")));
         second = lab.anotherNode();
+    }
+
+    private static String branches() {
+        return "<startEvent id='begin'/><parallelGateway id='fork'/>" + Bpmn.path("begin", "fork") + branch("a")
+                + branch("b");
     }
 
     /** Each branch has a key of its own, so that the two messages share no lane. */
@@ -141,6 +147,33 @@ class LastBranchesTest {
         assertGoesOn("event", throughAnotherInstance, 3);
     }
 
+    /** Flowable moves the event's token to the scope, which the database does not show yet. */
+    @Test
+    void anUnlockedMessageIsDeliveredIfTheOnlyTokenLeftIsThatOfItsBoundaryEvent() {
+        String elements =
+                "<startEvent id='begin'/><userTask id='work'/><parallelGateway id='fork'/><endEvent id='end'/>"
+                        + Bpmn.boundary("b", "work", true, "b")
+                        + Models.userTask("refund")
+                        + Bpmn.path("begin", "work")
+                        + Bpmn.path("b", "fork", "refund")
+                        + Bpmn.path("fork", "end");
+        lab.node.deployProcess(Models.definitions("interrupted", elements));
+        String instance = lab.startOrder("interrupted", "4711");
+
+        lab.inbox.messageInState(lab.publish("withoutInstance", Bpmn.body("b", "b", "")), "DONE");
+
+        assertThat(lab.node.engine.getRuntimeService().getActiveActivityIds(instance))
+                .containsExactly("refund");
+    }
+
+    @Test
+    void anUnlockedMessageIsNotRepeatedIfTheOtherBranchOnlyMovesOn() {
+        String next = "<subProcess id='next'>" + Models.chainOf(Models.userTask("pack")) + "</subProcess>";
+        lab.node.deployProcess(Models.definitions("movingOn", branches() + next + Bpmn.path("aStep", "next")));
+
+        assertGoesOn("movingOn", "event", () -> lab.publish("withoutInstance", Bpmn.body("b", "b", "")), 2);
+    }
+
     /** The application's transaction has loaded the scope, and would fail if the delivery had updated it. */
     @ParameterizedTest
     @ValueSource(strings = {"event", "toInstance", "withoutInstance"})
@@ -159,26 +192,30 @@ class LastBranchesTest {
     }
 
     private void assertGoesOn(String firstChannel, Supplier<String> secondMessage, int steps) {
-        for (String process : List.of("caller", "embedded")) {
-            String instance = lab.startOrder(process, "4711");
-            barrier.close();
-            String a = lab.publish(firstChannel, Bpmn.body("a", "a", ""));
-            var operator =
-                    CompletableFuture.runAsync(firstChannel.equals(OPERATOR) ? () -> deliverOnSecondNode(a) : () -> {});
-            Lab.eventually("the first branch to end", () -> barrier.arrivals() == 1);
-            String b = secondMessage.get();
-            Lab.eventually(
-                    "the second to end, to be postponed, or to wait for the lock",
-                    () -> barrier.arrivals() == 2 || attempts.steppedAside.count(b) >= 3 || waitsForLock());
-
-            barrier.open();
-
-            assertThat(operator).succeedsWithin(Duration.ofMinutes(1));
-            lab.inbox.messageInState(a, "DONE");
-            lab.inbox.messageInState(b, "DONE");
-            assertThat(lab.tasks(instance)).as(process).isEqualTo(1);
-            assertThat(barrier.calls()).as(process).isEqualTo(steps);
+        for (String process : List.of("caller", "embedded", "withTimer")) {
+            assertGoesOn(process, firstChannel, secondMessage, steps);
         }
+    }
+
+    private void assertGoesOn(String process, String firstChannel, Supplier<String> secondMessage, int steps) {
+        String instance = lab.startOrder(process, "4711");
+        barrier.close();
+        String a = lab.publish(firstChannel, Bpmn.body("a", "a", ""));
+        var operator =
+                CompletableFuture.runAsync(firstChannel.equals(OPERATOR) ? () -> deliverOnSecondNode(a) : () -> {});
+        Lab.eventually("the first branch to end", () -> barrier.arrivals() == 1);
+        String b = secondMessage.get();
+        Lab.eventually(
+                "the second to end, to be postponed, or to wait for the lock",
+                () -> barrier.arrivals() == 2 || attempts.steppedAside.count(b) >= 3 || waitsForLock());
+
+        barrier.open();
+
+        assertThat(operator).succeedsWithin(Duration.ofMinutes(1));
+        lab.inbox.messageInState(a, "DONE");
+        lab.inbox.messageInState(b, "DONE");
+        assertThat(lab.tasks(instance)).as(process).isEqualTo(1);
+        assertThat(barrier.calls()).as(process).isEqualTo(steps);
     }
 
     /** Only a delivery that has already run its step waits for 45 seconds. */
