@@ -286,7 +286,7 @@ class ConsoleTest extends ConsoleFixture {
         browser.picture("console-edit", 830);
         confirm("typo in the order number");
         browser.textWith(
-                "It was delivered at.*erika edited and retried the message: typo in the order number.*Original.*A-47l1");
+                "It was delivered at.*Original.*A-47l1.*erika edited and retried the message: typo in the order number");
         server.redeliver(app.getBean(Surroundings.class).subscription());
         soon().until(() -> app.getBean(Surroundings.class).unacked() == 0);
         isInvoicedOnce("A-4711");
