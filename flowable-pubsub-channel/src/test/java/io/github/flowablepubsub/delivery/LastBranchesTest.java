@@ -112,7 +112,11 @@ class LastBranchesTest {
     @AfterEach
     void deleteInstances() {
         barrier.open();
-        Engines.deleteInstances(lab.node.engine);
+        RuntimeService runtime = lab.node.engine.getRuntimeService();
+        runtime.createProcessInstanceQuery()
+                .excludeSubprocesses(true)
+                .list()
+                .forEach(instance -> runtime.deleteProcessInstance(instance.getId(), "test"));
     }
 
     @AfterAll
