@@ -81,6 +81,7 @@ abstract class RunningJobContract {
     private final Multiset<String> calls = ConcurrentHashMultiset.create();
     private volatile CountDownLatch booking = new CountDownLatch(0);
     private volatile CountDownLatch delivery = new CountDownLatch(0);
+    private volatile boolean deliveryWaitsForJob;
     private Lab lab;
     private SequentialReference stock;
 
@@ -95,6 +96,10 @@ abstract class RunningJobContract {
             if (execution.getCurrentActivityId().equals(RunningJobModel.BOOK)) {
                 Uninterruptibles.awaitUninterruptibly(booking);
                 Context.getCommandContext().addCloseListener(new AfterRollback(delivery));
+                // If the two deadlock, the job must lose, as it does on PostgreSQL.
+                if (kind == TestDatabase.MARIADB && deliveryWaitsForJob) {
+                    NoLockWaits.forRestOf(Context.getCommandContext());
+                }
             }
         };
         ReceiverLookup toInstance = message -> waiting(lab.node.engine)
@@ -178,10 +183,12 @@ abstract class RunningJobContract {
             Lab.eventually("the step to begin", () -> calls.contains(RunningJobModel.BOOK));
             Callable<Boolean> isOver = sender.get();
             Lab.eventually("the delivery to end, or to wait for the job", () -> isOver.call() || hasLockWait(database));
+            deliveryWaitsForJob = hasLockWait(database);
             booking.countDown();
             Lab.eventually("the delivery to end", isOver);
             delivery.countDown();
             assertThat(job).succeedsWithin(Duration.ofMinutes(1));
+            deliveryWaitsForJob = false;
             jobs.runAll();
             return new Result(Engines.state(database), ImmutableMultiset.copyOf(calls));
         } finally {
