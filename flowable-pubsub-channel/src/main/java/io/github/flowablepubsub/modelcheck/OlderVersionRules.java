@@ -78,6 +78,6 @@ public final class OlderVersionRules {
                         "Keep the field in "
                                 + event.origin().file()
                                 + " and map it until those instances have ended; see docs/model-check.md#rename-a-field."
-                                + " If you would rather migrate them, read docs/delivery.md#migrated-instances first.");
+                                + " If you would rather migrate them, read docs/migrated-instances.md first.");
     }
 }
