@@ -31,8 +31,8 @@ import org.flowable.common.engine.impl.lock.LockManagerImpl;
  * {@code database-schema-update} setting.
  *
  * <p>Two numbers in {@code ACT_GE_PROPERTY} describe the schema. The version determines the oldest jar that can run on
- * the tables. The revision counts additive changes, which older jars ignore. {@code CONTRIBUTING.md} describes how to
- * add a revision.
+ * the tables. The revision counts additive changes, which older jars ignore. {@code docs/contributing/checklists.md}
+ * describes how to add a revision.
  */
 @Internal
 public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaManager {

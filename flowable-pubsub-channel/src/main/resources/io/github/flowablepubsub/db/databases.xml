@@ -5,7 +5,7 @@
 
         <include refid="pubsub.micros"><property name="column" value="DUE_AT_"/></include>
 
-    "Add a database" in CONTRIBUTING.md lists everything that a new database needs.
+    "Add a database" in docs/contributing/checklists.md lists everything that a new database needs.
 -->
 <mapper namespace="pubsub">
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Keeps "Add a database" in {@code CONTRIBUTING.md} complete. */
+/** Keeps "Add a database" in {@code docs/contributing/checklists.md} complete. */
 class DatabaseChecklistTest {
 
     private static final Pattern ASKS_WHICH_DATABASE =
@@ -25,10 +25,10 @@ class DatabaseChecklistTest {
                 names.add(file.getFileName().toString().replace(".java", "") + "`");
             }
         }
-        String guide = Files.readString(Repository.ROOT.resolve("CONTRIBUTING.md"));
-        int start = guide.indexOf("## Add a database");
+        String guide = Files.readString(Repository.ROOT.resolve("docs/contributing/checklists.md"));
+        String checklist = guide.substring(guide.indexOf("## Add a database")).split("\n## ", 2)[0];
 
         assertThat(names).isNotEmpty();
-        assertThat(guide.substring(start, guide.indexOf("\n## ", start))).contains(names);
+        assertThat(checklist).contains(names);
     }
 }

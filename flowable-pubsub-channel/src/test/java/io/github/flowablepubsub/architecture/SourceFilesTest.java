@@ -53,6 +53,8 @@ class SourceFilesTest {
         Pattern code = Pattern.compile("`([A-Z][a-z]\\w+)(?:\\.(\\w+))?`|\\{@code ([A-Z][a-z]\\w+)}");
         List<Path> guides = new ArrayList<>(List.of(
                 Repository.ROOT.resolve("CONTRIBUTING.md"),
+                Repository.ROOT.resolve("docs/contributing/checklists.md"),
+                Repository.ROOT.resolve("docs/contributing/tests.md"),
                 Repository.ROOT.resolve("docs/contributing/limits.md"),
                 Repository.ROOT.resolve("docs/contributing/architecture.md")));
         sources.stream().filter(file -> file.endsWith("package-info.java")).forEach(guides::add);

@@ -53,7 +53,7 @@ class TestIndexTest {
                 .toList();
         assertThat(guarantees).isNotEmpty();
         Set<String> used = tagsInUse();
-        String tags = Files.readString(Path.of("..", "CONTRIBUTING.md"));
+        String tags = Files.readString(Path.of("..", "docs", "contributing", "tests.md"));
         for (String guarantee : guarantees) {
             String name = guarantee.split("\\|", -1)[1].strip();
             assertThat(found(Pattern.compile("\\| " + name + " \\| `([a-z-]+)` \\|"), tags))
@@ -66,7 +66,7 @@ class TestIndexTest {
     /** A misspelt JUnit tag would silently exclude its test from runs that select tests by tag. */
     @Test
     void eachJUnitTagInUseIsListedInTheContributingGuide() throws IOException {
-        String tables = Files.readString(Path.of("..", "CONTRIBUTING.md"));
+        String tables = Files.readString(Path.of("..", "docs", "contributing", "tests.md"));
         assertThat(tagsInUse()).isSubsetOf(found(Pattern.compile("\\| `([a-z-]+)` \\|"), tables));
     }
 
