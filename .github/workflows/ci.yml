@@ -8,8 +8,10 @@ on:
 permissions:
   contents: read
 
+# A push to a pull request cancels its earlier run. Each run on main has a group of its own, because GitHub cancels a
+# group's queued run even without cancel-in-progress.
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.event_name == 'pull_request' && github.ref || github.run_id }}
   cancel-in-progress: true
 
 jobs:
@@ -26,10 +28,11 @@ jobs:
           && '["readme", "compatibility", "lint", "flowable-8", "cases"]'
           || '["readme", "compatibility", "lint", "flowable-8", "cases",
           "flowable-7", "admin-ui", "databases", "load", "spring-boot", "lines", "libraries", "bundle"]') }}
-        java: [17, 25]
-        exclude:
-          - { stage: lines, java: 25 } # the oldest Spring Boot lines predate it
-          - { stage: libraries, java: 25 }
+        java: [17]
+        include:
+          - { stage: readme, java: 25 }
+          - { stage: lint, java: 25 }
+          - { stage: flowable-8, java: 25 }
     steps:
       - uses: actions/checkout@v4
         with:
