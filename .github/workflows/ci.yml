@@ -42,6 +42,10 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
+      - uses: actions/setup-node@v4
+        if: matrix.stage == 'lint'
+        with:
+          node-version: 22.22.3
       - uses: mamba-org/setup-micromamba@v2 # MySQL and Gradle are installed with it
         if: matrix.stage == 'databases' || matrix.stage == 'lines' || matrix.stage == 'libraries'
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends prometheus
