@@ -151,8 +151,8 @@ public final class Browser implements AutoCloseable {
     }
 
     /** Runs a script in the page, exempt from its content security policy. */
-    public @Nullable Object run(String script) {
-        return driver.executeScript(script);
+    public @Nullable Object run(String script, Object... arguments) {
+        return driver.executeScript(script, arguments);
     }
 
     /** Sets the viewport width in pixels, and the colour scheme ({@code light} or {@code dark}). */
