@@ -1,4 +1,5 @@
 /** The modules under test, so that their long path stands in one place. */
+export * from "../../src/main/resources/io/github/flowablepubsub/starter/console/components/times.js";
 export * from "../../src/main/resources/io/github/flowablepubsub/starter/console/diagnosis/advice.js";
 export * from "../../src/main/resources/io/github/flowablepubsub/starter/console/diagnosis/bulk-warnings.js";
 export * from "../../src/main/resources/io/github/flowablepubsub/starter/console/diagnosis/delivery-warnings.js";

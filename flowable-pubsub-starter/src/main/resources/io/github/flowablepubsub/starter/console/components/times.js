@@ -2,15 +2,18 @@
 
 const clock = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit", second: "2-digit" });
 const day = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short" });
+const dayAndYear = new Intl.DateTimeFormat("en-GB", { day: "numeric", month: "short", year: "numeric" });
 
 /**
- * The time of day; with the day, unless that is today.
+ * The time of day; with the day, unless that is today, and with the year, unless that is this year.
  * @param {string} iso
  */
 export function localTime(iso) {
   const date = new Date(iso);
-  const today = date.toDateString() === new Date().toDateString();
-  return (today ? "" : day.format(date) + ", ") + clock.format(date);
+  const now = new Date();
+  const today = date.toDateString() === now.toDateString();
+  const calendar = date.getFullYear() === now.getFullYear() ? day : dayAndYear;
+  return (today ? "" : calendar.format(date) + ", ") + clock.format(date);
 }
 
 /** The name of the time zone in which times are shown. */
