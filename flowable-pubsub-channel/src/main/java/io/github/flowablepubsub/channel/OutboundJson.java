@@ -29,6 +29,7 @@ final class OutboundJson {
 
     private static final ObjectMapper MAPPER = new ObjectMapper()
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+            .setAnnotationIntrospector(new Jackson3Warnings())
             .setSerializerFactory(BeanSerializerFactory.instance
                     .withAdditionalSerializers(new Values())
                     .withAdditionalKeySerializers(new Keys()));
