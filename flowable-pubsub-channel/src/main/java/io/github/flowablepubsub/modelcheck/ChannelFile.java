@@ -88,6 +88,11 @@ public sealed interface ChannelFile {
                     || config().eventTransformerDelegateExpression() != null;
         }
 
+        /** Returns whether a bean may add fields that the event does not declare. */
+        boolean mayAddFields() {
+            return isDecidedByBean() || config().payloadExtractorDelegateExpression() != null;
+        }
+
         /**
          * Returns the channel's fixed event key, which a Pub/Sub message attribute may override. Returns null if the
          * event key is read from the body.

@@ -47,6 +47,14 @@ final class Expressions {
                 .toList();
     }
 
+    /** Returns whether an expression in the text names the variable, or has access to all variables. */
+    static boolean mayRead(String text, String variable) {
+        String names = Pattern.quote(variable) + "|variableContainer|execution(?!" + OF_INSTANCE.pattern() + ")";
+        return Pattern.compile("(?s)[$#]\\{.*(?<![\\w.])(" + names + ")(?!\\w).*}")
+                .matcher(text)
+                .find();
+    }
+
     /**
      * Normalizes the expressions that only read a variable or property, so that <code>#{ a }</code> becomes
      * <code>${a}</code>.

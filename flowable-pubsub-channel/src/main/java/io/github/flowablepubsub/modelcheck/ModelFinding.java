@@ -5,10 +5,10 @@ package io.github.flowablepubsub.modelcheck;
  * {@code PubSubInboxService}. The code is stable; the wording of {@code problem}, {@code consequence} and {@code fix}
  * is not.
  *
- * @param file name of the model or channel file
+ * @param file name of the model, channel or event file
  * @param tenantId tenant of its deployment; empty for none
- * @param definitionKey key of the process, case or channel
- * @param element id of the model's element, path of the channel's option, or the channel's key
+ * @param definitionKey key of the process, case, channel or event
+ * @param element id of the model's element, path of the channel's option, or the key of the channel or event
  * @param problem what does not fit
  * @param consequence what happens to messages or instances because of it
  * @param fix what to change
@@ -82,7 +82,7 @@ public record ModelFinding(
         START_TAKES_MESSAGES,
         /** An in parameter sends a text that looks like a variable's name, or does not fit its field's type. */
         CONSTANT_FIELD_VALUE,
-        /** An element has a setting that Flowable ignores, or that can't work. */
+        /** An element or an event has a setting that Flowable ignores, or that can't work reliably. */
         INEFFECTIVE_SETTING,
         /**
          * A process or case was removed from its file but is still deployed, and starts on the same event as another

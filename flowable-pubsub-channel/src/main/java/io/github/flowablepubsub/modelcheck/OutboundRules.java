@@ -35,6 +35,11 @@ record OutboundRules(Deployed deployed, Outbound channel) {
                         "messages have no subject"));
     }
 
+    /** Returns the events that tasks send through the channel. */
+    Stream<EventFile> sentEvents() {
+        return deployed.models().stream().flatMap(this::sendsOf).map(Send::event);
+    }
+
     /** A task that sends through the channel, with one definition of its event. */
     private record Send(Model model, Sender sender, EventFile event) {}
 

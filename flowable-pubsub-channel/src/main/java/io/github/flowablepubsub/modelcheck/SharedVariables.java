@@ -3,9 +3,11 @@ package io.github.flowablepubsub.modelcheck;
 import static com.google.common.base.Strings.isNullOrEmpty;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.Activity;
 import org.flowable.bpmn.model.BoundaryEvent;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subProcess the id of the parallel multi-instance sub-process that has the tokens; null if the receiver is a
  *     non-interrupting event, which starts a token for each message
- * @param reader the id of an asynchronous step, a send task or a user task that follows
+ * @param reader the id of the first element that may read one of the variables in a later transaction
  */
 record SharedVariables(Receiver receiver, List<String> names, @Nullable String subProcess, String reader) {
 
@@ -37,24 +39,14 @@ record SharedVariables(Receiver receiver, List<String> names, @Nullable String s
         if ((node instanceof BoundaryEvent || node instanceof StartEvent) && !TokenPaths.interrupts(node)) {
             return at(node, receiver, List.of(node), null);
         }
-        List<FlowNode> nesting = new ArrayList<>(List.of(node));
-        for (SubProcess scope = node.getSubProcess(); scope != null; scope = scope.getSubProcess()) {
-            if (scope.getLoopCharacteristics() != null
-                    && !scope.getLoopCharacteristics().isSequential()) {
-                return at(node, receiver, nesting, scope);
-            }
-            nesting.add(scope);
-        }
-        return Optional.empty();
+        return ParallelScope.around(node).flatMap(scope -> at(node, receiver, scope.nesting(), scope.subProcess()));
     }
 
     /** The list {@code nesting} has the receiver's node, and the sub-processes between it and {@code parallel}. */
     private static Optional<SharedVariables> at(
             FlowNode node, Receiver receiver, List<FlowNode> nesting, @Nullable SubProcess parallel) {
-        List<FlowNode> following = TokenPaths.lastToFirst(nesting.stream()
-                .flatMap(left -> TokenPaths.flows(left).stream())
-                .map(TokenPaths::target)
-                .toList());
+        List<FlowNode> following = TokenPaths.after(nesting);
+        Set<FlowNode> late = inLaterTransactions(following);
         LocalVariables local = parallel == null
                 ? LocalVariables.afterEvent(node, following)
                 : LocalVariables.inSubProcess(parallel, nesting);
@@ -62,10 +54,12 @@ record SharedVariables(Receiver receiver, List<String> names, @Nullable String s
                 .filter(parameter -> !isKey(parameter, receiver, parallel != null))
                 .map(OutParameter::variable)
                 .filter(variable -> !local.mayInclude(variable))
+                .filter(variable -> late.stream().anyMatch(next -> VariableReads.mayRead(next, variable)))
                 .distinct()
                 .toList();
         return following.stream()
-                .filter(next -> !names.isEmpty() && runsLater(next))
+                .filter(late::contains)
+                .filter(next -> names.stream().anyMatch(variable -> VariableReads.mayRead(next, variable)))
                 .reduce((later, earlier) -> earlier)
                 .map(reader -> new SharedVariables(
                         receiver, names, parallel == null ? null : parallel.getId(), reader.getId()));
@@ -91,6 +85,21 @@ record SharedVariables(Receiver receiver, List<String> names, @Nullable String s
     private static boolean isKey(OutParameter parameter, Receiver receiver, boolean keyPerToken) {
         String key = receiver.correlation().get(parameter.field());
         return key != null && (!keyPerToken || Expressions.reads(key).contains(parameter.variable()));
+    }
+
+    /** Returns those of the nodes that begin a later transaction, or follow such a node or its sub-process. */
+    private static Set<FlowNode> inLaterTransactions(List<FlowNode> nodes) {
+        List<FlowNode> first = nodes.stream().filter(SharedVariables::runsLater).toList();
+        List<FlowNode> left = new ArrayList<>(first);
+        for (FlowNode node : first) {
+            for (SubProcess scope = node.getSubProcess(); scope != null; scope = scope.getSubProcess()) {
+                left.add(scope);
+            }
+        }
+        Set<FlowNode> late = new HashSet<>(TokenPaths.lastToFirst(first));
+        late.addAll(TokenPaths.after(left));
+        late.retainAll(new HashSet<>(nodes));
+        return late;
     }
 
     private static boolean runsLater(FlowNode node) {

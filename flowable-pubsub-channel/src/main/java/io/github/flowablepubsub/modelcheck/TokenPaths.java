@@ -63,6 +63,14 @@ final class TokenPaths {
         return order;
     }
 
+    /** Returns the flow nodes that a token may reach after it has left any of these nodes, last to first. */
+    static List<FlowNode> after(List<FlowNode> left) {
+        return lastToFirst(left.stream()
+                .flatMap(node -> flows(node).stream())
+                .map(TokenPaths::target)
+                .toList());
+    }
+
     /** Returns the nodes that a token may get to next: by a flow, by a boundary event, or inside a sub-process. */
     static List<FlowNode> following(FlowNode node) {
         List<FlowNode> next = new ArrayList<>();

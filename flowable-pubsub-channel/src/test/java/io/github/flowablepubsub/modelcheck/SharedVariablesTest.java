@@ -5,6 +5,7 @@ import static io.github.flowablepubsub.modelcheck.Snippets.correlation;
 import static io.github.flowablepubsub.modelcheck.Snippets.event;
 import static io.github.flowablepubsub.modelcheck.Snippets.fixed;
 import static io.github.flowablepubsub.modelcheck.Snippets.flows;
+import static io.github.flowablepubsub.modelcheck.Snippets.in;
 import static io.github.flowablepubsub.modelcheck.Snippets.order;
 import static io.github.flowablepubsub.modelcheck.Snippets.out;
 import static io.github.flowablepubsub.modelcheck.Snippets.outbound;
@@ -33,6 +34,8 @@ class SharedVariablesTest extends SharedShop {
     private static final String WAIT = waitFor("wait", "paid", BY_PARCEL + AMOUNT);
     private static final String BOOK = "<serviceTask id='book' flowable:async='true' flowable:expression='${amount}'/>";
     private static final String THEN_BOOK = flows("wait book") + BOOK;
+    private static final String SENDS_AMOUNT = in("${amount}", "amount");
+    private static final String THEN_SEND_KEY = thenSend(in("${parcel}", "orderId"));
     private static final String DATA = "<dataObject id='data' name='amount'/>";
     private static final String COPY = "expression='${execution.setVariableLocal(\"amount\", amount)}'";
 
@@ -40,7 +43,28 @@ class SharedVariablesTest extends SharedShop {
         return Stream.of(
                 named("an asynchronous step", parcels(THEN_BOOK)),
                 named("a user task", parcels(flows("wait book") + "<userTask id='book'/>")),
-                named("a send", parcels(thenSend(""))),
+                named("a send", parcels(thenSend(SENDS_AMOUNT))),
+                named(
+                        "a step after a send's sub-process",
+                        parcels(flows("wait inner bill") + "<subProcess id='inner'><startEvent id='in'/>"
+                                + THEN_SEND_KEY.replace("'wait'", "'in'")
+                                + "</subProcess><serviceTask id='bill' flowable:expression='${amount}'/>")),
+                named("a drawn send", parcels(thenSend(SENDS_AMOUNT.replace("source", "sourceExpression")))),
+                named("a send that calculates", parcels(thenSend(in("EUR ${amount * 2}", "amount")))),
+                named("a send that asks a bean", parcels(thenSend(in("${prices.of(execution)}", "amount")))),
+                named("a send that chooses its channel", parcels(THEN_SEND_KEY.replace("requests", "${amount}"))),
+                named(
+                        "a listener of a send",
+                        parcels(thenSend(
+                                "<flowable:executionListener event='end' expression='${billing.book(amount)}'/>"))),
+                named(
+                        "a synchronous step in a send's job",
+                        parcels(THEN_SEND_KEY + flows("book bill")
+                                + "<serviceTask id='bill' flowable:expression='${amount}'/>")),
+                named(
+                        "a condition after a send",
+                        parcels(THEN_SEND_KEY + flows("book choice ?amount")
+                                + "<inclusiveGateway id='choice'/><endEvent id='amount'/>")),
                 named("a later step", parcels(flows("wait check book") + "<manualTask id='check'/>" + BOOK)),
                 named("another data object", parcels(DATA.replace("amount", "total") + THEN_BOOK)),
                 named("a data object of the process", parcels(THEN_BOOK).replace("</process>", DATA + "</process>")),
@@ -94,7 +118,21 @@ class SharedVariablesTest extends SharedShop {
                 named("a synchronous step", parcels(synchronous)),
                 named(
                         "a synchronous send",
-                        parcels(thenSend("<flowable:sendSynchronously>true</flowable:sendSynchronously>"))),
+                        parcels(thenSend(
+                                SENDS_AMOUNT + "<flowable:sendSynchronously>true</flowable:sendSynchronously>"))),
+                named("a send of the key", parcels(THEN_SEND_KEY + flows("book end") + "<endEvent id='end'/>")),
+                named(
+                        "an asynchronous send of the key",
+                        parcels(THEN_SEND_KEY.replace("id='book'", "id='book' flowable:async='true'"))),
+                named(
+                        "a send of the key, and a wait",
+                        parcels(THEN_SEND_KEY + flows("book reply") + waitFor("reply", "other", BY_PARCEL))),
+                named(
+                        "a send of the business key",
+                        boundary(thenSend(in("${execution.processInstanceBusinessKey}", "orderId")))),
+                named(
+                        "a send of similar names",
+                        boundary(thenSend(in("amount: ${amountDue + order.amount}", "amount")))),
                 named("a step before the wait", parcels(flows("each book wait") + WAIT, BOOK)),
                 named(
                         "a step after the sub-process",
@@ -151,6 +189,12 @@ class SharedVariablesTest extends SharedShop {
                 .asString()
                 .contains("All messages of this non-interrupting event seem to write the same variable amount.")
                 .endsWith("docs/recipes.md#with-a-non-interrupting-event.");
+    }
+
+    @Test
+    void theHintNamesOnlyTheVariablesThatASendReads() {
+        String model = parcels(thenSend(SENDS_AMOUNT)).replace(AMOUNT, AMOUNT + out("orderId", "arrived"));
+        assertThat(hints(model)).singleElement().asString().contains("the same variable amount. Step book");
     }
 
     private static List<ModelFinding> hints(String model) {

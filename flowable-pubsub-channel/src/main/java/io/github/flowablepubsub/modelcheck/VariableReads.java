@@ -1,0 +1,54 @@
+package io.github.flowablepubsub.modelcheck;
+
+import io.github.flowablepubsub.version.BpmnElements;
+import java.util.stream.Stream;
+import org.flowable.bpmn.model.Activity;
+import org.flowable.bpmn.model.Event;
+import org.flowable.bpmn.model.FlowElement;
+import org.flowable.bpmn.model.FlowNode;
+import org.flowable.bpmn.model.ReceiveTask;
+import org.flowable.bpmn.model.SendEventServiceTask;
+import org.flowable.bpmn.model.SequenceFlow;
+import org.jspecify.annotations.Nullable;
+
+/** Guesses whether an element, or a flow that leaves it, reads a variable. In doubt, it does. */
+final class VariableReads {
+
+    private VariableReads() {}
+
+    static boolean mayRead(FlowNode node, String variable) {
+        return mayReadAnything(node)
+                || expressions(node).anyMatch(text -> text != null && Expressions.mayRead(text, variable));
+    }
+
+    private static boolean mayReadAnything(FlowNode node) {
+        if (hasListeners(node) || node.getOutgoingFlows().stream().anyMatch(VariableReads::hasListeners)) {
+            return true;
+        } else if (node instanceof Activity activity) {
+            return activity.getLoopCharacteristics() != null
+                    || TokenPaths.mayBeSkipped(node)
+                    || !(node instanceof SendEventServiceTask || node instanceof ReceiveTask);
+        }
+        return node instanceof Event event
+                && !event.getEventDefinitions().stream().allMatch(BpmnElements::isOfEventRegistry);
+    }
+
+    private static boolean hasListeners(FlowElement element) {
+        return !element.getExecutionListeners().isEmpty();
+    }
+
+    private static Stream<@Nullable String> expressions(FlowNode node) {
+        Extensions extensions = BpmnModels.extensions(node);
+        Stream.Builder<@Nullable String> texts = Stream.builder();
+        node.getOutgoingFlows().stream()
+                .map(SequenceFlow::getConditionExpression)
+                .forEach(texts);
+        extensions.attributes("eventCorrelationParameter", "value").forEach(texts);
+        if (node instanceof SendEventServiceTask task) {
+            texts.add(task.getEventType()).add(extensions.text("channelKey"));
+            BpmnModels.inParameters(task).values().forEach(texts);
+            extensions.attributes("triggerEventCorrelationParameter", "value").forEach(texts);
+        }
+        return texts.build();
+    }
+}
