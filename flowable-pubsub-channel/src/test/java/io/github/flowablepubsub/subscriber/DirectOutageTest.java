@@ -14,6 +14,7 @@ import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
@@ -208,11 +209,12 @@ class DirectOutageTest {
     }
 
     @Test
-    void aStopFinishesRunningDeliveriesAndLosesNothing() throws InterruptedException {
+    void aStopFinishesRunningDeliveriesAndLosesNothing() throws InterruptedException, ReflectiveOperationException {
         start(Duration.ofSeconds(30));
         startOrder("slow");
         orders(1);
-        publish("slow");
+        List<String> replies = Intakes.recordReplies(node().pubsub, consumer().channel());
+        String running = publish("slow");
         await(entered);
         publish("slow");
         Lab.eventually("in hand", () -> server.stats(SUB).outstanding() == 2);
@@ -224,10 +226,9 @@ class DirectOutageTest {
         open.countDown();
         stop.join(60_000);
         assertThat(stop.isAlive()).isFalse();
-        // Google's client may also drop the last ack, so the node's own count shows it.
+        assertThat(replies).filteredOn(reply -> reply.startsWith("ack")).containsExactly("ack " + running);
         assertThat(intake.stored).as("messages that are delivered and acked").hasValue(1);
         assertThat(inbox.rows()).extracting(InboxTable.Row::state).containsExactly("DONE");
-        assertThat(server.stats(SUB).acks()).isLessThanOrEqualTo(1);
         expireLeasesOfTheStoppedSubscriber();
         node = node(true, Duration.ofSeconds(30));
         publish("a0");
