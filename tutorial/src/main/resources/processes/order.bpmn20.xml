@@ -4,63 +4,56 @@
       <extensionElements>
         <flowable:eventType>orderPlaced</flowable:eventType>
         <flowable:eventOutParameter source="orderId" target="orderId"/>
-        <flowable:startEventCorrelationConfiguration>storeAsUniqueReferenceId</flowable:startEventCorrelationConfiguration>
       </extensionElements>
     </startEvent>
     <sequenceFlow id="after-start" sourceRef="start" targetRef="waitForCompletion"/>
-    <intermediateCatchEvent id="waitForCompletion" name="Order completed">
+    <receiveTask id="waitForCompletion" name="Await completion">
       <extensionElements>
         <flowable:eventType>orderCompleted</flowable:eventType>
         <flowable:eventCorrelationParameter name="orderId" value="${orderId}"/>
       </extensionElements>
-    </intermediateCatchEvent>
+    </receiveTask>
     <sequenceFlow id="after-waitForCompletion" sourceRef="waitForCompletion" targetRef="createInvoice"/>
-    <serviceTask id="createInvoice" name="Create invoice" flowable:type="send-event" flowable:triggerable="true">
+    <serviceTask id="createInvoice" name="Request invoice" flowable:type="send-event">
       <extensionElements>
-        <flowable:executionListener event="start"
-            expression="${execution.setVariable('request', vars:getOrDefault('request', 0) + 1)}"/>
         <flowable:eventType>invoiceRequested</flowable:eventType>
-        <flowable:eventInParameter source="${orderId}" target="orderId"/>
-        <flowable:eventInParameter source="${request}" target="request"/>
         <flowable:channelKey>invoiceRequests</flowable:channelKey>
-        <flowable:triggerEventType>invoiceCreated</flowable:triggerEventType>
-        <flowable:triggerEventCorrelationParameter name="orderId" value="${orderId}"/>
-        <flowable:triggerEventCorrelationParameter name="request" value="${request}"/>
-        <flowable:eventOutParameter source="invoiceNumber" target="invoiceNumber"/>
+        <flowable:eventInParameter source="${orderId}" target="orderId"/>
       </extensionElements>
     </serviceTask>
-    <boundaryEvent id="noReply" attachedToRef="createInvoice">
-      <timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition>
-    </boundaryEvent>
-    <sequenceFlow id="after-noReply" sourceRef="noReply" targetRef="createInvoice"/>
-    <sequenceFlow id="after-createInvoice" sourceRef="createInvoice" targetRef="archiveOrder"/>
+    <sequenceFlow id="after-createInvoice" sourceRef="createInvoice" targetRef="waitForInvoice"/>
+    <receiveTask id="waitForInvoice" name="Await invoice">
+      <extensionElements>
+        <flowable:eventType>invoiceCreated</flowable:eventType>
+        <flowable:eventCorrelationParameter name="orderId" value="${orderId}"/>
+        <flowable:eventOutParameter source="invoiceNumber" target="invoiceNumber"/>
+      </extensionElements>
+    </receiveTask>
+    <sequenceFlow id="after-waitForInvoice" sourceRef="waitForInvoice" targetRef="archiveOrder"/>
     <userTask id="archiveOrder" name="Archive order"/>
-    <subProcess id="cancellation" name="Cancellation" triggeredByEvent="true">
-      <startEvent id="cancelled" name="Order cancelled" isInterrupting="true">
-        <extensionElements>
-          <flowable:eventType>orderCancelled</flowable:eventType>
-          <flowable:eventCorrelationParameter name="orderId" value="${orderId}"/>
-        </extensionElements>
-      </startEvent>
-      <sequenceFlow id="after-cancelled" sourceRef="cancelled" targetRef="endCancelled"/>
-      <endEvent id="endCancelled"/>
-    </subProcess>
+    <boundaryEvent id="cancellation" name="Order cancelled" attachedToRef="waitForCompletion">
+      <extensionElements>
+        <flowable:eventType>orderCancelled</flowable:eventType>
+        <flowable:eventCorrelationParameter name="orderId" value="${orderId}"/>
+      </extensionElements>
+    </boundaryEvent>
+    <sequenceFlow id="after-cancellation" sourceRef="cancellation" targetRef="cancelled"/>
+    <endEvent id="cancelled" name="Cancelled"/>
   </process>
   <bpmndi:BPMNDiagram xmlns:bpmndi="http://www.omg.org/spec/BPMN/20100524/DI" xmlns:dc="http://www.omg.org/spec/DD/20100524/DC" xmlns:di="http://www.omg.org/spec/DD/20100524/DI">
     <bpmndi:BPMNPlane bpmnElement="order-fulfilment">
-      <bpmndi:BPMNShape bpmnElement="start"><dc:Bounds x="40" y="62" width="36" height="36"/></bpmndi:BPMNShape>
-      <bpmndi:BPMNShape bpmnElement="waitForCompletion"><dc:Bounds x="140" y="62" width="36" height="36"/></bpmndi:BPMNShape>
-      <bpmndi:BPMNShape bpmnElement="createInvoice"><dc:Bounds x="240" y="40" width="110" height="80"/></bpmndi:BPMNShape>
-      <bpmndi:BPMNShape bpmnElement="noReply"><dc:Bounds x="302" y="102" width="36" height="36"/></bpmndi:BPMNShape>
-      <bpmndi:BPMNShape bpmnElement="archiveOrder"><dc:Bounds x="410" y="40" width="110" height="80"/></bpmndi:BPMNShape>
-      <bpmndi:BPMNShape bpmnElement="cancellation" isExpanded="true"><dc:Bounds x="40" y="170" width="240" height="110"/></bpmndi:BPMNShape>
-      <bpmndi:BPMNShape bpmnElement="cancelled"><dc:Bounds x="80" y="207" width="36" height="36"/></bpmndi:BPMNShape>
-      <bpmndi:BPMNShape bpmnElement="endCancelled"><dc:Bounds x="200" y="207" width="36" height="36"/></bpmndi:BPMNShape>
-      <bpmndi:BPMNEdge bpmnElement="after-start"><di:waypoint x="76" y="80"/><di:waypoint x="140" y="80"/></bpmndi:BPMNEdge>
-      <bpmndi:BPMNEdge bpmnElement="after-waitForCompletion"><di:waypoint x="176" y="80"/><di:waypoint x="240" y="80"/></bpmndi:BPMNEdge>
-      <bpmndi:BPMNEdge bpmnElement="after-createInvoice"><di:waypoint x="350" y="80"/><di:waypoint x="410" y="80"/></bpmndi:BPMNEdge>
-      <bpmndi:BPMNEdge bpmnElement="after-noReply"><di:waypoint x="320" y="138"/><di:waypoint x="320" y="155"/><di:waypoint x="265" y="155"/><di:waypoint x="265" y="120"/></bpmndi:BPMNEdge>
-      <bpmndi:BPMNEdge bpmnElement="after-cancelled"><di:waypoint x="116" y="225"/><di:waypoint x="200" y="225"/></bpmndi:BPMNEdge>
+      <bpmndi:BPMNShape bpmnElement="start"><dc:Bounds x="40" y="65" width="30" height="30"/></bpmndi:BPMNShape>
+      <bpmndi:BPMNShape bpmnElement="waitForCompletion"><dc:Bounds x="130" y="40" width="120" height="80"/></bpmndi:BPMNShape>
+      <bpmndi:BPMNShape bpmnElement="createInvoice"><dc:Bounds x="300" y="40" width="120" height="80"/></bpmndi:BPMNShape>
+      <bpmndi:BPMNShape bpmnElement="waitForInvoice"><dc:Bounds x="470" y="40" width="120" height="80"/></bpmndi:BPMNShape>
+      <bpmndi:BPMNShape bpmnElement="archiveOrder"><dc:Bounds x="640" y="40" width="120" height="80"/></bpmndi:BPMNShape>
+      <bpmndi:BPMNShape bpmnElement="cancellation"><dc:Bounds x="195" y="105" width="30" height="30"/><bpmndi:BPMNLabel><dc:Bounds x="110" y="134" width="90" height="14"/></bpmndi:BPMNLabel></bpmndi:BPMNShape>
+      <bpmndi:BPMNShape bpmnElement="cancelled"><dc:Bounds x="300" y="165" width="30" height="30"/></bpmndi:BPMNShape>
+      <bpmndi:BPMNEdge bpmnElement="after-start"><di:waypoint x="70" y="80"/><di:waypoint x="130" y="80"/></bpmndi:BPMNEdge>
+      <bpmndi:BPMNEdge bpmnElement="after-waitForCompletion"><di:waypoint x="250" y="80"/><di:waypoint x="300" y="80"/></bpmndi:BPMNEdge>
+      <bpmndi:BPMNEdge bpmnElement="after-createInvoice"><di:waypoint x="420" y="80"/><di:waypoint x="470" y="80"/></bpmndi:BPMNEdge>
+      <bpmndi:BPMNEdge bpmnElement="after-waitForInvoice"><di:waypoint x="590" y="80"/><di:waypoint x="640" y="80"/></bpmndi:BPMNEdge>
+      <bpmndi:BPMNEdge bpmnElement="after-cancellation"><di:waypoint x="210" y="135"/><di:waypoint x="210" y="180"/><di:waypoint x="300" y="180"/></bpmndi:BPMNEdge>
     </bpmndi:BPMNPlane>
   </bpmndi:BPMNDiagram>
 </definitions>

@@ -25,9 +25,9 @@ class OrderTest {
 
         publish("orderPlaced", "{\"orderId\": \"1\"}");
         var request = pubSub.awaitPublished("invoice-requests", 1).get(0);
-        assertThat(request.getData().toStringUtf8()).isEqualTo("{\"orderId\":\"1\",\"request\":1}");
+        assertThat(request.getData().toStringUtf8()).isEqualTo("{\"orderId\":\"1\"}");
 
-        publish("invoiceCreated", "{\"orderId\": \"1\", \"request\": 1, \"invoiceNumber\": \"INV-1\"}");
+        publish("invoiceCreated", "{\"orderId\": \"1\", \"invoiceNumber\": \"INV-1\"}");
         inbox.awaitIdle();
 
         assertThat(pubSub.published("invoice-requests")).hasSize(1);

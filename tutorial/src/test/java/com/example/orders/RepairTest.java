@@ -11,7 +11,6 @@ import java.net.CookieManager;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Map;
-import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.RuntimeService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -65,37 +64,42 @@ class RepairTest {
                 .uri("/instances/progress?q={id}", orders.singleResult().getId())
                 .retrieve()
                 .body(String.class);
-        assertThat(progress).contains("BPMNShape", "BPMNEdge", "Order completed");
+        assertThat(progress).contains("BPMNShape", "BPMNEdge", "Await completion");
     }
 
     @Test
     void anOrderWithoutItsCompletionIsOverdue(@Autowired PubSubServer pubSub) {
         pubSub.publish("orders", "{\"orderId\": \"4717\"}", Map.of("type", "orderPlaced"));
 
-        RestClient api = operator();
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
-            String overdue = api.get().uri("/instances/overdue").retrieve().body(String.class);
-            assertThat(overdue).contains("\"4717\"", "waitForCompletion");
-        });
+        awaitOverdue("4717", "waitForCompletion");
     }
 
     @Test
-    void aLateReplyDoesNotAnswerTheNextRequest(
-            @Autowired PubSubServer pubSub, @Autowired TestInbox inbox, @Autowired ProcessEngine processEngine) {
+    void anOrderWithoutItsInvoiceIsOverdue(@Autowired PubSubServer pubSub) {
         pubSub.publish("orders", "{\"orderId\": \"4718\"}", Map.of("type", "orderPlaced"));
         pubSub.publish("orders", "{\"orderId\": \"4718\"}", Map.of("type", "orderCompleted"));
-        pubSub.awaitPublished("invoice-requests", 1);
 
-        inbox.awaitIdle();
-        var jobs = processEngine.getManagementService();
-        var timer = jobs.createTimerJobQuery().elementId("noReply").singleResult();
-        jobs.moveTimerToExecutableJob(timer.getId());
-        inbox.awaitIdle();
+        awaitOverdue("4718", "waitForInvoice");
+    }
 
-        assertThat(pubSub.published("invoice-requests")).hasSize(2);
-        Map<String, String> reply = Map.of("type", "invoiceCreated");
-        inbox.awaitState(pubSub.publish("orders", "{\"orderId\": \"4718\", \"request\": 1}", reply), "WAITING");
-        inbox.awaitState(pubSub.publish("orders", "{\"orderId\": \"4718\", \"request\": 2}", reply), "DONE");
+    @Test
+    void aLateCancellationDoesNotInterruptTheInvoicing(@Autowired PubSubServer pubSub, @Autowired TestInbox inbox) {
+        String order = "{\"orderId\": \"4719\"}";
+        pubSub.publish("orders", order, Map.of("type", "orderPlaced"));
+        inbox.awaitState(pubSub.publish("orders", order, Map.of("type", "orderCompleted")), "DONE");
+
+        inbox.awaitState(pubSub.publish("orders", order, Map.of("type", "orderCancelled")), "WAITING");
+
+        inbox.awaitState(pubSub.publish("orders", order, Map.of("type", "invoiceCreated")), "DONE");
+        assertThat(pubSub.published("invoice-requests")).hasSize(1);
+    }
+
+    private void awaitOverdue(String order, String activity) {
+        RestClient api = operator();
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            String overdue = api.get().uri("/instances/overdue").retrieve().body(String.class);
+            assertThat(overdue).contains("\"" + order + "\"", activity);
+        });
     }
 
     private RestClient operator() {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.flowable.engine.TaskService;
 import org.junit.jupiter.api.Test;
 
 /** The README's policy and the worked examples of {@code docs/delivery.md} do what the pages say. */
@@ -70,6 +71,28 @@ class DeliveryExamplesTest {
             assertThat(lab.inbox.rows()).hasSize(3);
             assertThat(lab.variable(order, "first")).isEqualTo(30);
             assertThat(lab.variable(order, "second")).isEqualTo(70);
+        }
+    }
+
+    @Test
+    void theDocumentedUniqueStartAllowsOneRunningInstancePerKey() {
+        try (Lab lab = Lab.start(TestDatabase.H2)) {
+            String start = Manual.block("docs/delivery.md", "xml: unique start");
+            lab.node
+                    .deployEvents(Map.of("orderPlaced.event", event("orderPlaced")))
+                    .deployProcess(Models.definitions(
+                            "order", start + Models.flow("start", "close") + Models.userTask("close")));
+            lab.channel("orders", "{}", "{\"fixedValue\": \"orderPlaced\"}");
+            String order = "{\"orderId\": \"4711\"}";
+
+            lab.inbox.messageInState(lab.publish("orders", order), "DONE");
+            String repeat = lab.publish("orders", order);
+            assertThat(lab.inbox.messageInState(repeat, "DONE").reason()).isEqualTo("UNIQUE_INSTANCE_EXISTS");
+
+            TaskService tasks = lab.node.engine.getTaskService();
+            tasks.complete(tasks.createTaskQuery().singleResult().getId());
+            lab.inbox.messageInState(lab.publish("orders", order), "DONE");
+            assertThat(lab.tasksOf("order")).isEqualTo(1);
         }
     }
 

@@ -30,7 +30,23 @@ final class Tutorial {
 
     private final String[] steps = Manual.read("docs/tutorial.md").split("\n## ", -1);
 
-    Tutorial() throws IOException {}
+    private Tutorial() throws IOException {}
+
+    /** Returns the reader's project after the given step. Step 0 is the quick start. */
+    static Tutorial after(int lastStep) throws IOException {
+        Tutorial tutorial = new Tutorial();
+        for (int step = 1; step <= lastStep; step++) {
+            tutorial.follow(step);
+        }
+        return tutorial;
+    }
+
+    /** Returns the channel and event files. */
+    Map<String, String> eventRegistry() {
+        Map<String, String> found = new TreeMap<>(files);
+        found.keySet().removeIf(file -> !file.contains("eventregistry"));
+        return found;
+    }
 
     static Map<String, String> project(String directory) throws IOException {
         Path root = Repository.ROOT.resolve(directory);

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.modelcheck.ModelCheckMode;
+import io.github.flowablepubsub.modelcheck.Shop;
 import io.github.flowablepubsub.server.ModelAssertions;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.flowable.engine.RuntimeService;
@@ -27,18 +28,13 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class TutorialTest {
 
-    /** Matches the diagram, the ids of sequence flows, and the names of elements. */
-    private static final String LAYOUT =
-            "(?s)<bpmndi:BPMNDiagram.*</bpmndi:BPMNDiagram>| id=\"after-\\w+\"| name=\"[A-Z][\\w ]*\"";
+    private static final String LAYOUT = "(?s)<bpmndi:BPMNDiagram.*</bpmndi:BPMNDiagram>";
 
     @Test
     void theStepsLeadToTheFinishedProject() throws IOException {
-        Tutorial tutorial = new Tutorial();
-        for (int step = 1; step <= 7; step++) {
-            tutorial.follow(step);
-        }
+        Tutorial tutorial = Tutorial.after(7);
         Map<String, String> finished = Tutorial.project("tutorial");
-        // In step 6, the reader replaces their BPMN file with the finished project's. The two files may differ only in
+        // In step 4, the reader replaces their BPMN file with the finished project's. The two files may differ only in
         // diagram layout.
         finished.put(PROCESS, finished.get(PROCESS).replaceAll(LAYOUT, ""));
         tutorial.files.put(PROCESS, tutorial.files.get(PROCESS).replaceAll(LAYOUT, ""));
@@ -49,20 +45,44 @@ class TutorialTest {
                 .isEqualToIgnoringWhitespace(text.replace("<artifactId>quick-start", "<artifactId>tutorial")));
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, docs/tutorial/step-1.bpmn", "3, docs/tutorial/step-3.bpmn", "4, tutorial/" + PROCESS})
+    void eachPictureIsDrawnFromTheModelThatItsStepLeadsTo(int step, String drawn) throws IOException {
+        assertThat(Manual.read(drawn).replaceAll(LAYOUT, ""))
+                .isEqualToIgnoringWhitespace(
+                        Tutorial.after(step).files.get(PROCESS).replaceAll(LAYOUT, ""));
+    }
+
+    @Tag("extended")
+    @Test
+    void theModelCheckReportsOnlyTheDeliberateMistakeOfStep3() throws IOException {
+        try (Shop shop = new Shop()) {
+            for (int step = 0; step <= 4; step++) {
+                Tutorial tutorial = Tutorial.after(step);
+                shop.node.deployEvents(tutorial.eventRegistry()).deployProcess(tutorial.files.get(PROCESS));
+                assertThat(shop.findings()).as("Errors after step %d", step).isEmpty();
+                assertThat(shop.hints()).as("Hints after step %d", step).isEmpty();
+                shop.undeployAll();
+            }
+
+            Tutorial tutorial = Tutorial.after(3);
+            String mistake = tutorial.files.get(PROCESS).replaceFirst("(orderCancelled.*)\n.*Correlation.*", "$1");
+            shop.node.deployEvents(tutorial.eventRegistry()).deployProcess(mistake);
+            assertThat(shop.found()).containsExactly("MISSING_CORRELATION:cancellation");
+        }
+    }
+
     @Tag("extended")
     @ParameterizedTest
     @CsvSource({
-        "1, DONE DONE, 4711, createInvoice",
+        "1, DONE dropped DONE, 4711, createInvoice",
         "2, WAITING DONE, 4712, createInvoice",
         "3, DONE DONE DONE, 4714, waitForCompletion",
         "4, DONE DONE DONE, 4715, archiveOrder"
     })
     void afterEachStepTheOrderWaitsAtTheDocumentedActivity(int step, String states, String order, String activity)
             throws IOException {
-        Tutorial tutorial = new Tutorial();
-        for (int earlier = 1; earlier < step; earlier++) {
-            tutorial.follow(earlier);
-        }
+        Tutorial tutorial = Tutorial.after(step - 1);
         List<Tutorial.Message> messages = tutorial.follow(step);
         Database database = TestDatabase.H2.create();
         try (PubSubServer server = PubSubServer.start();
@@ -71,14 +91,18 @@ class TutorialTest {
             server.createTopic("orders");
             server.createTopic("invoice-requests");
             server.createSubscription("orders-sub", "orders");
-            Map<String, String> events = new HashMap<>(tutorial.files);
-            events.keySet().removeIf(file -> !file.contains("eventregistry"));
-            node.deployEvents(events).deployProcess(tutorial.files.get(PROCESS));
+            node.deployEvents(tutorial.eventRegistry()).deployProcess(tutorial.files.get(PROCESS));
             ModelAssertions.assertNoFindings(node.engine);
 
-            assertThat(messages).zipSatisfy(List.of(states.split(" ", -1)), (message, state) -> new InboxTable(database)
-                    .messageInState(
-                            server.publish(message.topic(), message.body(), Map.of("type", message.type())), state));
+            InboxTable inbox = new InboxTable(database);
+            assertThat(messages).zipSatisfy(List.of(states.split(" ", -1)), (message, state) -> {
+                String id = server.publish(message.topic(), message.body(), Map.of("type", message.type()));
+                if (state.equals("dropped")) {
+                    await().until(() -> inbox.rows("DUPLICATES_ > 0").size() == 1);
+                } else {
+                    inbox.messageInState(id, state);
+                }
+            });
 
             RuntimeService runtime = node.engine.getRuntimeService();
             await().until(() ->

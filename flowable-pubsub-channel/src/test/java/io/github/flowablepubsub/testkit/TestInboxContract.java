@@ -63,8 +63,8 @@ abstract class TestInboxContract {
                 .deployProcess(Models.chain("fails", Models.catchEvent("wait"), Models.service("step", "failing")))
                 .deployProcess(Models.chain(
                         "timer",
-                        "<intermediateCatchEvent id=\"later\"><timerEventDefinition><timeDuration>PT1H</timeDuration>"
-                                + "</timerEventDefinition></intermediateCatchEvent>"))
+                        "<intermediateCatchEvent id=\"deadline\"><timerEventDefinition>"
+                                + "<timeDuration>PT1H</timeDuration></timerEventDefinition></intermediateCatchEvent>"))
                 .deployProcess(Models.chain("caller", "<callActivity id=\"call\" calledElement=\"timer\"/>"))
                 .deployProcess(Models.chain(
                         "signing",
@@ -172,6 +172,21 @@ abstract class TestInboxContract {
         now.awaitState(behindIt, "OPEN");
         now.awaitState(early, "WAITING");
         now.awaitState(broken, "PARKED");
+    }
+
+    /** Contains the snippet of {@code docs/testing.md}. */
+    @Test
+    void awaitIdleWaitsForATimerThatTheTestHasMadeDue() {
+        lab.startOrder("timer", "due");
+
+        inbox.awaitIdle();
+        var jobs = engine.getManagementService();
+        var timer = jobs.createTimerJobQuery().elementId("deadline").singleResult();
+        jobs.moveTimerToExecutableJob(timer.getId());
+        inbox.awaitIdle();
+
+        assertThat(engine.getRuntimeService().createProcessInstanceQuery().count())
+                .isZero();
     }
 
     /** The keys differ, so the first delivery does not make the plugin offer the second message. */
