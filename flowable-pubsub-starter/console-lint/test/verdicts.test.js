@@ -249,6 +249,19 @@ test("an instance without a token names its caller and the manual's entry, and g
   assert.deepEqual([advised, actions, calm], [undefined, [], false]);
 });
 
+test("the headline names the join at which an instance is stranded, and no join that only waits", () => {
+  const positions = [
+    { activity: "outer", kind: "JOIN" },
+    { activity: "join", name: "Packed and paid", kind: "JOIN" },
+  ];
+  const given = { instances: [instance({ positions })], waiting: [], withoutToken: ["i1"] };
+  const { why, next, actions, calm } = diagnose(facts({ ...given, strandedAt: { i1: "join" } }));
+  assert.match(read(why), /^Order waits at the join “Packed and paid” for a branch that will not arrive/);
+  assert.equal(read(next), "Follow “An instance is stuck at a join” in the manual.");
+  assert.deepEqual([actions, calm], [[], false]);
+  assert.match(read(diagnose(facts({ ...given, strandedAt: {} })).why), /has no token left/);
+});
+
 test("a reader is told what entering needs, and gets only links", () => {
   const { next, advised, actions } = diagnose(facts({ waiting: [overdue], rights: READER }));
   assert.match(read(next), /needs a write role/);

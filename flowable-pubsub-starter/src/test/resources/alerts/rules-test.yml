@@ -28,6 +28,38 @@ tests:
         exp_samples:
           - { labels: '{job="gone"}', value: 1 }
 
+  - name: a cancelled job alerts for an hour, even if it precedes its node's first scrape
+    interval: 1m
+    input_series:
+      - { series: 'flowable_pubsub_jobs_cancelled_total{job="healthy", kind="STEP"}', values: "0x200" }
+      - { series: 'flowable_pubsub_jobs_cancelled_total{job="restarted", kind="STEP"}', values: "0x80 stale _x3 0x110" }
+      - { series: 'flowable_pubsub_jobs_cancelled_total{job="first", kind="STEP"}', values: "0x89 1x110" }
+      - { series: 'flowable_pubsub_jobs_cancelled_total{job="unscraped", kind="STEP"}', values: "_x90 1x110" }
+      - { series: 'flowable_pubsub_jobs_cancelled_total{job="gone", kind="STEP"}', values: "_x90 1 stale" }
+      - { series: 'flowable_pubsub_jobs_cancelled_total{job="reset", kind="STEP"}', values: "3x87 stale _ 1x110" }
+      - { series: 'flowable_pubsub_jobs_cancelled_total{job="old", kind="STEP"}', values: "2x30 stale 2x170" }
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="FlowablePubSubJobCancelled", alertstate="firing"})
+        eval_time: 89m
+        exp_samples: []
+      - expr: count by (job) (ALERTS{alertname="FlowablePubSubJobCancelled", alertstate="firing"})
+        eval_time: 91m
+        exp_samples:
+          - { labels: '{job="first"}', value: 1 }
+          - { labels: '{job="unscraped"}', value: 1 }
+          - { labels: '{job="gone"}', value: 1 }
+          - { labels: '{job="reset"}', value: 1 }
+      - expr: count by (job) (ALERTS{alertname="FlowablePubSubJobCancelled", alertstate="firing"})
+        eval_time: 140m
+        exp_samples:
+          - { labels: '{job="first"}', value: 1 }
+          - { labels: '{job="unscraped"}', value: 1 }
+          - { labels: '{job="gone"}', value: 1 }
+          - { labels: '{job="reset"}', value: 1 }
+      - expr: count by (job) (ALERTS{alertname="FlowablePubSubJobCancelled", alertstate="firing"})
+        eval_time: 155m
+        exp_samples: []
+
   - name: no app has ever reported
     interval: 1m
     promql_expr_test:

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.engine;
 
+import io.github.flowablepubsub.cancellation.CancelledJobs;
 import io.github.flowablepubsub.capacity.Concurrency;
 import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.ChannelRegistry;
@@ -20,7 +21,6 @@ import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.FlowablePubSubEvent;
 import io.github.flowablepubsub.events.InboxListener;
 import io.github.flowablepubsub.inbox.Lane;
-import io.github.flowablepubsub.instances.CancelledJobs;
 import io.github.flowablepubsub.instances.EngineInstanceQueries;
 import io.github.flowablepubsub.instances.InstanceMonitor;
 import io.github.flowablepubsub.operations.DeadLetterJobs;
@@ -184,7 +184,7 @@ final class Components {
         MessageEditor editor =
                 new MessageEditor(channels, reader, delivery.correlator().queries(), store, updates);
         monitor = new InstanceMonitor(transactions, channels, events);
-        cancelledJobs = new CancelledJobs(registry);
+        cancelledJobs = new CancelledJobs(registry, events);
         EngineInstanceQueries instances = new EngineInstanceQueries(transactions, channels, monitor);
         inbox = new PubSubInboxService(
                 transactions,

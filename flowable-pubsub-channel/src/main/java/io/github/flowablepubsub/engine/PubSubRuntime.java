@@ -111,6 +111,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
             node.relay.stop(node.settings.stopTimeout);
             stopping.stop();
             node.delivery.reporter().summarize();
+            node.cancelledJobs.summarize();
             node.events.flush(FLUSH_TIMEOUT);
         }
     }

@@ -62,6 +62,12 @@ public interface Measures {
      */
     default void correlated(ChannelId channel, Duration took, Duration delay) {}
 
+    /** Records that the job of a send task was deleted, so that its event may not have been published. */
+    default void sendCancelled() {}
+
+    /** Records that a delivery deleted the job of an asynchronous step, so that the step may not have completed. */
+    default void stepCancelled() {}
+
     /**
      * Records an inbox event. Unlike an {@link InboxListener}, this method is called synchronously and misses no event.
      */

@@ -3,13 +3,17 @@ package io.github.flowablepubsub.instances;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.EmptyScope;
-import io.github.flowablepubsub.store.ProgressMapper.SubProcessRow;
+import io.github.flowablepubsub.store.ProgressMapper.ModelPlace;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.flowable.bpmn.exceptions.XMLException;
 import org.flowable.bpmn.model.AdhocSubProcess;
 import org.flowable.bpmn.model.FlowElement;
+import org.flowable.bpmn.model.ParallelGateway;
 import org.flowable.bpmn.model.SubProcess;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the running process instances that have no token left in their process or in a sub-process, within a
- * transaction. Flowable leaves such a scope behind if two transactions end its last two branches at once.
+ * Finds the stranded process instances, within a transaction: in their process or in a sub-process, no token is left, or
+ * all tokens wait at parallel joins. Flowable leaves no token if two transactions end the last two branches at once. A
+ * join waits for ever if one of its branches has ended elsewhere.
  */
 final class EmptyScopeQuery {
     private static final Logger log = LoggerFactory.getLogger(EmptyScopeQuery.class);
@@ -27,24 +32,34 @@ final class EmptyScopeQuery {
 
     private EmptyScopeQuery() {}
 
-    /** Returns the ids of those instances whose process uses a Pub/Sub channel, newest first. */
-    static List<String> monitored(InboxSession session, ChannelRegistry channels) {
+    /** Returns one scope of each stranded instance whose process uses a Pub/Sub channel, newest first. */
+    static List<EmptyScope> monitored(InboxSession session, ChannelRegistry channels) {
         PubSubProcesses processes = new PubSubProcesses(channels, new SendQuery(session));
-        return find(session, null).stream()
+        return onePerInstance(find(session, null)).stream()
                 .filter(scope -> processes.include(scope.definition(), scope.root()))
-                .map(EmptyScope::instance)
-                .distinct()
                 .toList();
     }
 
-    /** Returns those of the given instances that have no token. */
-    static List<String> among(InboxSession session, Collection<String> instances) {
-        return instances.isEmpty()
-                ? List.of()
-                : find(session, instances).stream()
-                        .map(EmptyScope::instance)
-                        .distinct()
-                        .toList();
+    /** Returns one scope of each of the given instances that is stranded. */
+    static List<EmptyScope> among(InboxSession session, Collection<String> instances) {
+        return instances.isEmpty() ? List.of() : onePerInstance(find(session, instances));
+    }
+
+    /** Returns the joins of those scopes that wait at one, by instance. */
+    static Map<String, String> joinsOf(List<EmptyScope> scopes) {
+        Map<String, String> joins = new HashMap<>();
+        for (EmptyScope scope : scopes) {
+            if (scope.join() != null) {
+                joins.put(scope.instance(), scope.join());
+            }
+        }
+        return joins;
+    }
+
+    private static List<EmptyScope> onePerInstance(List<EmptyScope> scopes) {
+        Map<String, EmptyScope> first = new LinkedHashMap<>();
+        scopes.forEach(scope -> first.putIfAbsent(scope.instance(), scope));
+        return List.copyOf(first.values());
     }
 
     /** Only the model tells a sub-process's tokens from its boundary events: both are child executions. */
@@ -52,25 +67,28 @@ final class EmptyScopeQuery {
         Definitions definitions = new Definitions();
         List<String> subProcesses = new ArrayList<>();
         List<String> boundaryEvents = new ArrayList<>();
-        for (SubProcessRow row : session.progress().runningSubProcesses(instances)) {
+        List<String> joins = new ArrayList<>();
+        for (ModelPlace row : session.progress().subProcessesAndInactivePlaces(instances)) {
             FlowElement element = elementOf(row, definitions);
+            String key = row.definition() + "|" + row.activity();
             // An ad-hoc sub-process is empty until someone chooses an activity.
             if (element instanceof SubProcess subProcess && !(element instanceof AdhocSubProcess)) {
-                String key = row.definition() + "|" + row.activity();
                 subProcesses.add(key);
                 subProcess.getBoundaryEvents().forEach(event -> boundaryEvents.add(key + "|" + event.getId()));
+            } else if (element instanceof ParallelGateway) {
+                joins.add(key);
             }
         }
         return session.progress()
-                .emptyScopes(instances, subProcesses, boundaryEvents, WaitQuery.hasCases(), MAX_SCOPES);
+                .emptyScopes(instances, subProcesses, boundaryEvents, joins, WaitQuery.hasCases(), MAX_SCOPES);
     }
 
     /** One unreadable model of the application must not hide the stuck instances of all others. */
-    private static @Nullable FlowElement elementOf(SubProcessRow row, Definitions definitions) {
+    private static @Nullable FlowElement elementOf(ModelPlace row, Definitions definitions) {
         try {
             return definitions.element(row.definition(), row.activity()).orElse(null);
         } catch (FlowableException | XMLException e) {
-            log.debug("Can't read the model {}, so its sub-processes are not checked for tokens", row.definition(), e);
+            log.debug("Can't read the model {}, so its sub-processes and joins are not checked", row.definition(), e);
             return null;
         }
     }

@@ -20,6 +20,7 @@ import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceTable;
 import io.github.flowablepubsub.store.InstanceMapper.WaitCursor;
+import io.github.flowablepubsub.store.ProgressMapper.EmptyScope;
 import io.github.flowablepubsub.support.Texts;
 import java.util.List;
 import java.util.Map;
@@ -146,10 +147,11 @@ public final class EngineInstanceQueries implements InstanceQueries {
         return transactions.call(session -> withStalls(session, new TimelineSearch(session, channels).byRow(row)));
     }
 
-    /** Adds the pending jobs, and the instances without a token. */
+    /** Adds the pending jobs, and the stranded instances. */
     private Timeline withStalls(InboxSession session, Timeline timeline) {
         List<String> instances =
                 timeline.instances().stream().map(Timeline.Instance::id).toList();
+        List<EmptyScope> stranded = EmptyScopeQuery.among(session, instances);
         return new Timeline(
                 timeline.entries(),
                 timeline.instances(),
@@ -162,7 +164,8 @@ public final class EngineInstanceQueries implements InstanceQueries {
                 monitor.pendingJobs(session).find(instances, TimelineSearch.MAX_ENTRIES).stream()
                         .map(PendingJobQuery.Found::job)
                         .toList(),
-                EmptyScopeQuery.among(session, instances));
+                stranded.stream().map(EmptyScope::instance).toList(),
+                EmptyScopeQuery.joinsOf(stranded));
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.publisher.SendTasks;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
 import io.github.flowablepubsub.version.BpmnElements;
@@ -102,7 +103,7 @@ final class PubSubProcesses {
                 Strings.nullToEmpty(
                         ProcessDefinitionUtil.getProcessDefinition(id).getTenantId()),
                 values(process, FlowNode.class, PubSubProcesses::receivedEvent),
-                values(process, SendEventServiceTask.class, SendQuery::channelKeys),
+                values(process, SendEventServiceTask.class, SendTasks::channelKeys),
                 values(process, CallActivity.class, CallActivity::getCalledElement),
                 values(process, CaseServiceTask.class, CaseServiceTask::getCaseDefinitionKey));
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
 import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
 import io.github.flowablepubsub.operations.Sends;
+import io.github.flowablepubsub.publisher.SendTasks;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper;
 import io.github.flowablepubsub.store.ProgressMapper;
@@ -20,9 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.flowable.bpmn.model.ExtensionElement;
 import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.jspecify.annotations.Nullable;
@@ -131,41 +129,20 @@ final class SendQuery {
         if (!(definitions.element(definition, activity).orElse(null) instanceof SendEventServiceTask task)) {
             return Optional.empty();
         }
-        List<String> channels = channels(channelKeys(task));
+        List<String> channels = channels(SendTasks.channelKeys(task));
         return channels.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Task(task.getEventType(), channels, task.isTriggerable()));
     }
 
-    static String channelKeys(SendEventServiceTask task) {
-        return task.getExtensionElements().getOrDefault("channelKey", List.of()).stream()
-                .findFirst()
-                .map(ExtensionElement::getElementText)
-                .orElse("");
-    }
-
-    /**
-     * Returns the Pub/Sub channels among a send task's channel keys. An expression is returned as it is, because it may
-     * evaluate to a Pub/Sub channel.
-     */
+    /** Returns those of a send task's channel keys that may name a deployed Pub/Sub channel. */
     List<String> channels(String keys) {
-        return channels(keys, outbound::contains);
-    }
-
-    static List<String> channels(String keys, Predicate<String> isPubSub) {
-        return keys.contains("{")
-                ? List.of(keys)
-                : Stream.of(keys.split(",", -1)).filter(isPubSub).toList();
-    }
-
-    /** Returns whether a send task has yet to send its event while it has a job of this handler type. */
-    static boolean precedesSend(@Nullable String handler) {
-        return "async-send-event".equals(handler) || "async-continuation".equals(handler);
+        return SendTasks.channels(keys, outbound::contains);
     }
 
     /** Returns whether the jobs at the given activity are Pub/Sub send jobs, which {@link #find} already reports. */
     boolean lists(ProgressMapper.JobPlace place) {
-        return precedesSend(place.handler())
+        return SendTasks.precedesSend(place.handler())
                 && place.activity() != null
                 && task(place.definition(), place.activity()).isPresent();
     }

@@ -1,20 +1,31 @@
 package io.github.flowablepubsub.instances;
 
+import com.google.common.collect.Lists;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.operations.InstanceStatus.StrandedInstance;
+import io.github.flowablepubsub.operations.InstanceStatus.TokenCheck;
+import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.ProgressMapper.EmptyScope;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the running process instances that have no token, and logs a warning when it finds further ones. */
+/** Counts the stranded process instances, and logs a warning when it finds further ones. */
 final class TokenMonitor {
     private static final Logger log = LoggerFactory.getLogger(TokenMonitor.class);
 
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
     private final int maxIds;
-    private volatile Set<String> known = Set.of();
+    private volatile Result last = new Result(List.of(), null);
+
+    /** The ids of all instances that a check has found, newest first, and what operators see of that check. */
+    record Result(List<String> ids, @Nullable TokenCheck check) {}
 
     TokenMonitor(InboxTransactions transactions, ChannelRegistry channels, int maxIds) {
         this.transactions = transactions;
@@ -22,21 +33,48 @@ final class TokenMonitor {
         this.maxIds = maxIds;
     }
 
-    /** Returns the number of instances that the last check has found. Never blocks. */
-    long count() {
-        return known.size();
+    /** Returns the result of the last check. Never blocks. */
+    Result last() {
+        return last;
     }
 
     synchronized void check() {
-        List<String> found = transactions.call(session -> EmptyScopeQuery.monitored(session, channels));
-        List<String> fresh =
-                found.stream().filter(id -> !known.contains(id)).limit(maxIds).toList();
+        Result found = transactions.call(this::find);
+        Set<String> known = Set.copyOf(last.ids());
+        List<String> fresh = found.ids().stream()
+                .filter(id -> !known.contains(id))
+                .limit(maxIds)
+                .toList();
         if (!fresh.isEmpty()) {
             log.warn(
-                    "Instances without a token: {}, including {}. The process or a sub-process has no branch left, but Flowable has not ended it, so the next steps and any caller are stuck. For the repair, see docs/troubleshooting.md#an-instance-has-no-token",
-                    found.size(),
+                    "Instances without a token that can move: {}, including {}. The process or a sub-process has no branch left, or waits at a parallel join for a branch that will not arrive. The next steps and any caller are stuck. For the repair, see docs/troubleshooting.md#an-instance-is-stranded",
+                    found.ids().size(),
                     String.join(", ", fresh));
         }
-        known = Set.copyOf(found);
+        last = found;
+    }
+
+    private Result find(InboxSession session) {
+        Instant now = session.inbox().now().toInstant();
+        List<EmptyScope> scopes = EmptyScopeQuery.monitored(session, channels);
+        return new Result(
+                scopes.stream().map(EmptyScope::instance).toList(),
+                new TokenCheck(
+                        now, describe(session, scopes.stream().limit(maxIds).toList())));
+    }
+
+    private List<StrandedInstance> describe(InboxSession session, List<EmptyScope> scopes) {
+        if (scopes.isEmpty()) {
+            return List.of();
+        }
+        Map<String, String> names = Definitions.names(session, Lists.transform(scopes, EmptyScope::definition));
+        Map<String, String> keys = new InstanceKeys(session.instances(), channels)
+                .keysByInstance(Lists.transform(scopes, EmptyScope::instance));
+        return scopes.stream()
+                .map(scope -> new StrandedInstance(
+                        scope.instance(),
+                        names.getOrDefault(scope.definition(), scope.definition()),
+                        scope.businessKey() == null ? keys.get(scope.instance()) : scope.businessKey()))
+                .toList();
     }
 }

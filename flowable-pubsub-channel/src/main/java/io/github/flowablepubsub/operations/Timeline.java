@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  *     in {@code unsent}
  * @param moreSuggestions whether more keys begin with the search text than {@code suggestions} holds
  * @param pendingJobs up to 200 pending jobs of these instances, oldest first
- * @param withoutToken the ids of those running instances that have no token left in their process or in a sub-process
+ * @param withoutToken the ids of those running instances that have no token left in their process or in a sub-process,
+ *     or whose tokens there all wait at parallel joins
+ * @param strandedAt the activity id of such a join, by instance id
  */
 public record Timeline(
         List<Entry> entries,
@@ -32,7 +34,34 @@ public record Timeline(
         List<FailedJob> failedJobs,
         boolean moreSuggestions,
         List<PendingJob> pendingJobs,
-        List<String> withoutToken) {
+        List<String> withoutToken,
+        Map<String, String> strandedAt) {
+
+    /** Creates a timeline in which no instance is stranded at a join. */
+    public Timeline(
+            List<Entry> entries,
+            List<Instance> instances,
+            List<WaitingInstance> waiting,
+            List<Sends.Send> unsent,
+            List<String> suggestions,
+            boolean complete,
+            List<FailedJob> failedJobs,
+            boolean moreSuggestions,
+            List<PendingJob> pendingJobs,
+            List<String> withoutToken) {
+        this(
+                entries,
+                instances,
+                waiting,
+                unsent,
+                suggestions,
+                complete,
+                failedJobs,
+                moreSuggestions,
+                pendingJobs,
+                withoutToken,
+                Map.of());
+    }
 
     /** Creates a timeline in which every running instance has a token. */
     public Timeline(

@@ -263,24 +263,37 @@ public interface ProgressMapper {
     /** Returns the suspended process instances of these groups, oldest first. */
     List<SuspendedRow> suspended(Collection<String> groups, boolean cases, int limit);
 
-    record SubProcessRow(String definition, String activity) {}
+    record ModelPlace(String definition, String activity) {}
 
-    /** Returns each sub-process of a model that some instance is in. Null stands for all instances. */
-    List<SubProcessRow> runningSubProcesses(@Nullable Collection<String> instances);
-
-    record EmptyScope(String instance, String definition, @Nullable String root) {}
+    /** Returns each sub-process that is running, and each place of an inactive token. Null stands for all instances. */
+    List<ModelPlace> subProcessesAndInactivePlaces(@Nullable Collection<String> instances);
 
     /**
-     * Returns the running process instances and sub-processes that have neither a token nor a job, newest first.
+     * A scope in which no token can move.
+     *
+     * @param join one of the gateways at which its tokens wait; null if it has no token
+     */
+    record EmptyScope(
+            String instance,
+            String definition,
+            @Nullable String root,
+            @Nullable String join,
+            @Nullable String businessKey) {}
+
+    /**
+     * Returns the running process instances and sub-processes that have no job, and no token except at a join, newest
+     * first.
      *
      * @param instances null for all instances
      * @param subProcesses the sub-processes to check, as {@code definition|subProcess}
      * @param boundaryEvents their boundary events, as {@code definition|subProcess|event}
+     * @param joins the parallel gateways, as {@code definition|gateway}
      */
     List<EmptyScope> emptyScopes(
             @Nullable Collection<String> instances,
             Collection<String> subProcesses,
             Collection<String> boundaryEvents,
+            Collection<String> joins,
             boolean cases,
             int limit);
 }

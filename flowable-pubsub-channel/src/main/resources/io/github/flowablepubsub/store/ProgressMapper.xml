@@ -343,16 +343,24 @@
         s.PARENT_ID_ is not null and s.IS_SCOPE_ is true and s.IS_ACTIVE_ is true and s.IS_MI_ROOT_ is not true
     </sql>
 
-    <select id="runningSubProcesses" resultType="io.github.flowablepubsub.store.ProgressMapper$SubProcessRow" flushCache="true">
+    <select id="subProcessesAndInactivePlaces" resultType="io.github.flowablepubsub.store.ProgressMapper$ModelPlace" flushCache="true">
         select distinct s.PROC_DEF_ID_, s.ACT_ID_ from ${prefix}ACT_RU_EXECUTION s
-        where <include refid="isRunningSubProcess"/> and s.ACT_ID_ is not null
+        where (<include refid="isRunningSubProcess"/> or s.IS_ACTIVE_ is false and s.IS_SCOPE_ is not true) and s.ACT_ID_ is not null
         <if test="instances != null">and s.PROC_INST_ID_ in <include refid="instances"/></if>
     </select>
 
-    <!-- A job may yet start an asynchronous sub-process, or complete a call activity that has flowable:completeAsync. -->
+    <!--
+        A job may yet start an asynchronous sub-process, or complete a call activity that has flowable:completeAsync.
+        A token that has passed a gateway with flowable:asyncLeave stays inactive until its job runs.
+    -->
     <sql id="scopeHasNoJob">
         and not exists (select 1 from ${prefix}${jobs} j where j.EXECUTION_ID_ = coalesce(s.SUPER_EXEC_, s.ID_))
+        and not exists (
+            select 1 from ${prefix}ACT_RU_EXECUTION c join ${prefix}${jobs} j on j.EXECUTION_ID_ = c.ID_
+            where <include refid="isInactiveToken"/>)
     </sql>
+
+    <sql id="isInactiveToken">c.PARENT_ID_ = s.ID_ and c.IS_ACTIVE_ is false and c.IS_EVENT_SCOPE_ is not true</sql>
 
     <sql id="longList"><foreach collection="${list}" item="v" open="(" separator="," close=")">#{v}</foreach></sql>
 
@@ -365,7 +373,9 @@
     -->
     <select id="emptyScopes" resultType="io.github.flowablepubsub.store.ProgressMapper$EmptyScope" flushCache="true">
         select s.PROC_INST_ID_, s.PROC_DEF_ID_,
-            (select <include refid="root"/> from ${prefix}ACT_RU_EXECUTION e where e.ID_ = s.PROC_INST_ID_) ROOT_
+            (select <include refid="root"/> from ${prefix}ACT_RU_EXECUTION e where e.ID_ = s.PROC_INST_ID_) ROOT_,
+            (select min(c.ACT_ID_) from ${prefix}ACT_RU_EXECUTION c where <include refid="isInactiveToken"/>) JOIN_,
+            (select e.BUSINESS_KEY_ from ${prefix}ACT_RU_EXECUTION e where e.ID_ = s.PROC_INST_ID_) BUSINESS_KEY_
         from (
             select s.ID_, s.PARENT_ID_, s.SUPER_EXEC_, s.PROC_INST_ID_, s.PROC_DEF_ID_, s.ACT_ID_, s.START_TIME_
             from ${prefix}ACT_RU_EXECUTION s
@@ -373,6 +383,10 @@
                 <if test="instances != null">and s.PROC_INST_ID_ in <include refid="instances"/></if>
                 and not exists (
                     select 1 from ${prefix}ACT_RU_EXECUTION c where c.PARENT_ID_ = s.ID_ and c.IS_EVENT_SCOPE_ is not true
+                    <if test="joins.size() > 0">
+                        and (c.IS_ACTIVE_ is true or concat_ws('|', c.PROC_DEF_ID_, c.ACT_ID_)
+                            not in <include refid="longList"><property name="list" value="joins"/></include>)
+                    </if>
                     <if test="boundaryEvents.size() > 0">
                         and (s.PARENT_ID_ is null or concat_ws('|', s.PROC_DEF_ID_, s.ACT_ID_, c.ACT_ID_)
                             not in <include refid="longList"><property name="list" value="boundaryEvents"/></include>)

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.correlation.CaseTest;
+import io.github.flowablepubsub.lab.Instances;
 import io.github.flowablepubsub.testdb.Database;
 import java.util.List;
 import java.util.Map;
@@ -55,8 +56,7 @@ final class Engines {
         if (CaseTest.isThere()) {
             Cases.terminateAll(engine);
         }
-        engine.getRuntimeService().createProcessInstanceQuery().excludeSubprocesses(true).list().stream()
-                .forEach(instance -> engine.getRuntimeService().deleteProcessInstance(instance.getId(), "test"));
+        Instances.deleteAll(engine);
     }
 
     /**

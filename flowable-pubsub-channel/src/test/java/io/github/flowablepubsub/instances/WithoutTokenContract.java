@@ -7,15 +7,18 @@ import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.engine.RuntimeInternals;
 import io.github.flowablepubsub.lab.CommitBarrier;
 import io.github.flowablepubsub.lab.EmptyScopeRepair;
+import io.github.flowablepubsub.lab.Instances;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.ManualJobs;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.operations.InstanceStatus.StrandedInstance;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -32,8 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lets a message and a job end a scope's last two branches at once, and follows the manual's repair. */
+/** Strands instances without a token or at a join, and follows the manual's repairs. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class WithoutTokenContract {
     private static final String WAIT = Models.catchEvent("wait");
@@ -52,8 +56,21 @@ abstract class WithoutTokenContract {
             + Models.flow("begin", "fork") + Models.flow("fork", "book") + Models.flow("fork", "wait")
             + Models.flow("wait", "note");
 
+    /** One branch books and reaches the join. The other waits for a user, unless a message cancels it. */
+    private static final String JOINED = inner(
+                    "<parallelGateway id=\"fork\"/>", Models.userTask("pack"), "<parallelGateway id=\"join\"/>")
+            + Models.service("book", "book") + Models.flow("fork", "book") + Models.flow("book", "join")
+            + "<boundaryEvent id='cancel' attachedToRef='pack'>" + Models.eventOf("orderCompleted") + "</boundaryEvent>"
+            + "<endEvent id='cancelled'/>" + Models.flow("cancel", "cancelled");
+
+    private static final String OUTER_JOIN = JOINED.replace(
+            Models.flow("join", "finish"),
+            "<parallelGateway id='outer'/>" + Models.flow("join", "outer") + Models.flow("fork", "outer")
+                    + Models.flow("outer", "finish"));
+
     private final CommitBarrier barrier = new CommitBarrier();
     private final AtomicInteger shipments = new AtomicInteger();
+    private final AtomicInteger bookings = new AtomicInteger();
     private RuntimeService runtime;
     private ManagementService management;
     private ManualJobs jobs;
@@ -66,9 +83,10 @@ abstract class WithoutTokenContract {
     @BeforeAll
     void start() {
         JavaDelegate ship = execution -> shipments.incrementAndGet();
+        JavaDelegate book = execution -> bookings.incrementAndGet();
         lab = Lab.start(
                 kind().create(),
-                Map.of("barrier", barrier, "ship", ship),
+                Map.of("barrier", barrier, "ship", ship, "book", book),
                 settings -> settings,
                 engine -> engine.setAsyncExecutorActivate(false));
         lab.channel("orders", "{}");
@@ -80,6 +98,7 @@ abstract class WithoutTokenContract {
     @BeforeEach
     void reset() {
         shipments.set(0);
+        bookings.set(0);
         log = new LogLines();
     }
 
@@ -87,10 +106,7 @@ abstract class WithoutTokenContract {
     void deleteInstances() {
         barrier.open();
         log.close();
-        runtime.createProcessInstanceQuery()
-                .excludeSubprocesses(true)
-                .list()
-                .forEach(instance -> runtime.deleteProcessInstance(instance.getId(), "test"));
+        Instances.deleteAll(lab.node.engine);
     }
 
     @AfterAll
@@ -136,9 +152,10 @@ abstract class WithoutTokenContract {
 
         assertThat(counted()).isEqualTo(1);
         assertThat(counted()).isEqualTo(1);
-        assertThat(warnings()).singleElement().asString().contains(called, "#an-instance-has-no-token");
+        assertThat(warnings()).singleElement().asString().contains(called, "#an-instance-is-stranded");
         assertThat(lab.node.pubsub.inbox().search(called).withoutToken()).containsExactly(called);
         assertThat(lab.node.pubsub.inbox().search(caller).withoutToken()).containsExactly(called);
+        assertThat(lab.node.pubsub.inbox().search(caller).strandedAt()).isEmpty();
         assertThat(shipments).hasValue(0);
 
         EmptyScopeRepair.repair(management, Iterables.getOnlyElement(EmptyScopeRepair.find(lab.database)));
@@ -151,6 +168,115 @@ abstract class WithoutTokenContract {
         assertThat(lab.node.pubsub.inbox().search(caller).instances())
                 .hasSize(2)
                 .allMatch(each -> each.status() == Timeline.Status.ENDED);
+    }
+
+    private static String withGateways(String attribute, String process) {
+        return process.replace("<parallelGateway ", "<parallelGateway flowable:" + attribute + "='true' ");
+    }
+
+    static Stream<Named<String>> joining() {
+        return Stream.of(
+                Named.of("join", JOINED),
+                Named.of("join of three", JOINED + Models.flow("fork", "join")),
+                Named.of("two joins", OUTER_JOIN),
+                Named.of("asynchronous join", withGateways("async", JOINED)),
+                Named.of("joins that are left asynchronously", withGateways("asyncLeave", OUTER_JOIN)),
+                Named.of("join beside an event sub-process", JOINED + LISTENER),
+                Named.of("join in a sub-process", Models.chainOf(subProcess("", JOINED)) + DEADLINE),
+                Named.of("join in a parallel multi-instance", Models.chainOf(subProcess("", times(1, false) + JOINED))),
+                Named.of(
+                        "join in a sequential multi-instance",
+                        Models.chainOf(subProcess("", times(1, true) + JOINED))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("joining")
+    void aJoinWhoseBranchWasCancelledIsReported_andTheDocumentedRepairLetsTheCallerGoOn(String process) {
+        String caller = startCaller(CALL, process);
+        String called = calledBy(caller);
+        jobs.runAll();
+        lab.complete("orders", "order" + orders, "DONE");
+
+        assertThat(counted()).isEqualTo(1);
+        assertThat(warnings()).singleElement().asString().contains(called, "parallel join");
+        assertThat(Objects.requireNonNull(lab.node.pubsub.instanceStatus().tokenCheck())
+                        .instances())
+                .containsExactly(new StrandedInstance(called, "called", "order" + orders));
+        Timeline timeline = lab.node.pubsub.inbox().search(caller);
+        assertThat(timeline.withoutToken()).containsExactly(called);
+        assertThat(timeline.strandedAt()).isEqualTo(Map.of(called, "join"));
+        String scope = EmptyScopeRepair.find(lab.database).get(0);
+        assertThatThrownBy(() -> EmptyScopeRepair.repair(management, scope)).hasMessageContaining("has a token");
+
+        EmptyScopeRepair.repairJoins(lab.database, runtime);
+        assertThatTheOrderEnds(1);
+    }
+
+    @Test
+    void aTimerStrandsOneOfTwoParcels_andTheRepairLeavesTheOtherAlone() {
+        String parcel = JOINED.replace(Models.eventOf("orderCompleted"), TIMER);
+        startCaller(CALL, Models.chainOf(WAIT, subProcess("", times(2, false) + parcel)));
+        lab.complete("orders", "order" + orders, "DONE");
+        management.moveTimerToExecutableJob(
+                management.createTimerJobQuery().list().get(0).getId());
+        jobs.runAll();
+        assertThat(counted()).isEqualTo(1);
+
+        EmptyScopeRepair.repairJoins(lab.database, runtime);
+        jobs.runAll();
+
+        assertThat(counted()).isZero();
+        assertThat(shipments).hasValue(0);
+        assertThat(completeATask()).isTrue();
+        assertThatTheOrderEnds(2);
+    }
+
+    @Test
+    void aMigratedJoinIsReportedOnlyOnceItsBranchIsCancelled() {
+        String caller = startCaller(CALL, JOINED.replace(Models.eventOf("orderCompleted"), TIMER) + WAIT);
+        migrate(calledBy(caller), JOINED.replace(Models.eventOf("orderCompleted"), TIMER) + WAIT);
+        assertNothingIsReported(caller);
+
+        management.moveTimerToExecutableJob(
+                management.createTimerJobQuery().singleResult().getId());
+        jobs.runAll();
+
+        assertThat(counted()).isEqualTo(1);
+        EmptyScopeRepair.repairJoins(lab.database, runtime);
+        assertThatTheOrderEnds(1);
+    }
+
+    @Test
+    void aTokenThatHasPassedItsGatewayIsNotReportedWhileItsJobIsDeadLettered() {
+        String caller = startCaller(CALL, withGateways("asyncLeave", JOINED));
+        management.moveJobToDeadLetterJob(
+                management.createJobQuery().singleResult().getId());
+
+        assertNothingIsReported(caller);
+    }
+
+    @Test
+    void aProcessThatUsesNoChannelIsCountedIfItsCallerUsesOne() {
+        lab.node.deployProcess(Models.chain("called", "<receiveTask id=\"wait\"/>"));
+        lab.node.deployProcess(Models.chain("caller", CALL, WAIT));
+        String called = calledBy(lab.startOrder("caller", "order" + ++orders));
+        lab.database.update("delete from ACT_RU_EXECUTION where PARENT_ID_ = '" + called + "'");
+
+        assertThat(counted()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMultiInstanceSubProcessWithAnEventSubProcessIsStuckUntilItIsRepaired(boolean sequential) {
+        startCaller(CALL, Models.chainOf(subProcess("", times(1, sequential) + inner(WAIT) + LISTENER)));
+        lab.complete("orders", "order" + orders, "DONE");
+        jobs.runAll();
+        assertThat(counted()).isEqualTo(1);
+        assertThat(shipments).hasValue(0);
+
+        EmptyScopeRepair.repair(management, Iterables.getOnlyElement(EmptyScopeRepair.find(lab.database)));
+
+        assertThatTheOrderEnds(0);
     }
 
     /** Flowable takes the boundary event for a token, and so keeps the event sub-process listening. */
@@ -257,7 +383,7 @@ abstract class WithoutTokenContract {
     }
 
     @ParameterizedTest
-    @MethodSource("healthy")
+    @MethodSource({"healthy", "joining"})
     void aHealthyInstanceIsNotReportedAfterAnyOfItsTransactions(String process) {
         // The caller's wait makes the process one that is monitored.
         lab.node.deployProcess(Models.definitions("called", process));
@@ -294,6 +420,13 @@ abstract class WithoutTokenContract {
     void aMigratedInstanceIsNotReported() {
         String process = Models.chainOf(subProcess("", inner(WAIT))) + DEADLINE + LISTENER;
         String caller = startCaller(CALL, process);
+
+        migrate(calledBy(caller), process);
+
+        assertNothingIsReported(caller);
+    }
+
+    private void migrate(String called, String process) {
         lab.node.deployProcess(Models.definitions("called", process));
         String next = lab.node
                 .engine
@@ -309,9 +442,7 @@ abstract class WithoutTokenContract {
                 .getProcessMigrationService()
                 .createProcessInstanceMigrationBuilder()
                 .migrateToProcessDefinition(next)
-                .migrate(calledBy(caller));
-
-        assertNothingIsReported(caller);
+                .migrate(called);
     }
 
     @Test
@@ -357,6 +488,14 @@ abstract class WithoutTokenContract {
         var first = tasks.createTaskQuery().orderByTaskDefinitionKey().asc().listPage(0, 1);
         first.forEach(task -> tasks.complete(task.getId()));
         return !first.isEmpty();
+    }
+
+    private void assertThatTheOrderEnds(int expectedBookings) {
+        jobs.runAll();
+        assertThat(runtime.createProcessInstanceQuery().count()).isZero();
+        assertThat(shipments).hasValue(1);
+        assertThat(bookings).hasValue(expectedBookings);
+        assertThat(counted()).isZero();
     }
 
     private void assertNothingIsReported(String caller) {

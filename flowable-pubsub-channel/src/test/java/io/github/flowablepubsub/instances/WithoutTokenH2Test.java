@@ -6,6 +6,7 @@ import io.github.flowablepubsub.lab.ManyRows;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.QueryLimits;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.Objects;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +23,9 @@ class WithoutTokenH2Test extends WithoutTokenContract {
         new ManyRows(lab.database).copy("ACT_RU_EXECUTION", "1 = 1", limit, "PROC_INST_ID_ = ID_ || '-' || X");
         try {
             assertThat(counted()).isEqualTo(limit);
+            assertThat(Objects.requireNonNull(lab.node.pubsub.instanceStatus().tokenCheck())
+                            .instances())
+                    .hasSize(20);
             assertThat(warnings()).isNotEmpty().allMatch(line -> line.length() < 2000);
         } finally {
             lab.database.update("delete from ACT_RU_EXECUTION where ID_ != '" + instance + "'");

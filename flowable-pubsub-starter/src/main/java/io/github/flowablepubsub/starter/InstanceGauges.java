@@ -39,7 +39,8 @@ final class InstanceGauges {
                 .register(registry);
         Gauge.builder("flowable.pubsub.instances.without.token", () -> runtime.instanceStatus()
                         .withoutToken())
-                .description("running process instances that have no token left in the process or in a sub-process")
+                .description(
+                        "running instances whose process or sub-process has no token, or only tokens at parallel joins")
                 .register(registry);
         failedJobs(registry, FailedJob.State.FAILING, FailedJobs.Counts::failing);
         failedJobs(registry, FailedJob.State.DEAD_LETTERED, FailedJobs.Counts::deadLettered);

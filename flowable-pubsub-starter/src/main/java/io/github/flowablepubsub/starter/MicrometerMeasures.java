@@ -4,6 +4,7 @@ import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.events.Measures;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Reason;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
@@ -25,15 +26,20 @@ final class MicrometerMeasures implements Measures {
     private static final String PAUSED = "flowable.pubsub.consumer.paused";
     private static final String DOUBLES = "flowable.pubsub.subscriptions.double";
     private static final String NACKED_AGE = "flowable.pubsub.nacked.age";
+    private static final String CANCELLED = "flowable.pubsub.jobs.cancelled";
     private static final String NONE = "none";
 
     private final MeterRegistry registry;
+    private final Counter cancelledSends;
+    private final Counter cancelledSteps;
     private final Map<ChannelId, BooleanSupplier> consumers = new ConcurrentHashMap<>();
     private final Map<ChannelId, BooleanSupplier> pauses = new ConcurrentHashMap<>();
 
     MicrometerMeasures(MeterRegistry registry) {
         this.registry = registry;
         registry.counter(DOUBLES).increment(0);
+        cancelledSends = registry.counter(CANCELLED, "kind", "SEND");
+        cancelledSteps = registry.counter(CANCELLED, "kind", "STEP");
     }
 
     @Override
@@ -71,6 +77,16 @@ final class MicrometerMeasures implements Measures {
     public void correlated(ChannelId channel, Duration took, Duration delay) {
         registry.timer("flowable.pubsub.correlation", of(channel)).record(took);
         registry.timer("flowable.pubsub.delay", of(channel)).record(delay);
+    }
+
+    @Override
+    public void sendCancelled() {
+        cancelledSends.increment();
+    }
+
+    @Override
+    public void stepCancelled() {
+        cancelledSteps.increment();
     }
 
     @Override

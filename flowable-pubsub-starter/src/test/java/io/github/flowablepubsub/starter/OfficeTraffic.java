@@ -120,6 +120,8 @@ final class OfficeTraffic {
         Map<String, Integer> values = database(minute);
         values.put("relay_up{}", 1);
         values.put("deliveries_stuck{}", 0);
+        values.put("jobs_cancelled_total{kind=\"SEND\"}", 0);
+        values.put("jobs_cancelled_total{kind=\"STEP\"}", 0);
         values.put("subscriptions_double_total{}", 0);
         values.put(ofChannel("messages_correlated_total", "reason=\"none\""), node.delivers() ? delivered : 0);
         if (node.delivers() && delivered > 0) {

@@ -5,6 +5,7 @@ import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.operations.InstanceStatus;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
 import java.time.Instant;
@@ -24,7 +25,16 @@ record ChannelResource(PubSubInboxService service, PubSubEngineConfigurator plug
             boolean relay,
             List<Record> channels,
             List<ChannelPause> pauses,
-            List<Stuck> stuckDeliveries) {}
+            List<Stuck> stuckDeliveries,
+            @Nullable Stranded stranded) {}
+
+    /** This node's last count of stranded instances. A request must not count them, because that reads all executions. */
+    record Stranded(long count, Instant countedAt, List<InstanceStatus.StrandedInstance> instances) {
+        static @Nullable Stranded of(InstanceStatus status) {
+            InstanceStatus.TokenCheck check = status.tokenCheck();
+            return check == null ? null : new Stranded(status.withoutToken(), check.at(), check.instances());
+        }
+    }
 
     record Consumed(
             String channel,
@@ -98,7 +108,8 @@ record ChannelResource(PubSubInboxService service, PubSubEngineConfigurator plug
                 runtime.isRelayRunning(),
                 channels,
                 runtime.pausedChannels(),
-                runtime.stuckDeliveries().stream().map(Stuck::of).toList());
+                runtime.stuckDeliveries().stream().map(Stuck::of).toList(),
+                Stranded.of(runtime.instanceStatus()));
     }
 
     WebEndpointResponse<Object> pause(ChannelId channel, @Nullable String scope, String actor, String why) {

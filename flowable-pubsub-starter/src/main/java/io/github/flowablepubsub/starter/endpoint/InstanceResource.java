@@ -51,7 +51,8 @@ record InstanceResource(PubSubInboxService service, boolean showPayload) {
                 timeline.failedJobs().stream().map(this::shown).toList(),
                 timeline.moreSuggestions(),
                 timeline.pendingJobs(),
-                timeline.withoutToken());
+                timeline.withoutToken(),
+                timeline.strandedAt());
     }
 
     Sends sends(int limit) {

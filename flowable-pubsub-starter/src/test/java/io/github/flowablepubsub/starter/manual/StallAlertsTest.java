@@ -296,6 +296,19 @@ class StallAlertsTest {
                 app.sql.update("delete from ACT_RU_EVENT_SUBSCR where PROC_INST_ID_ = ?", instance);
                 app.sql.update("delete from ACT_RU_EXECUTION where PARENT_ID_ = ?", instance);
             }
+            case "An instance [is stuck at a join](#instances-without-a-token)" -> {
+                String join = "<parallelGateway id=\"join\"/><userTask id='skipped'/>" + Models.flow("skipped", "join");
+                String instance = app.order(WAIT, join);
+                receive("", "paid", "{'auftragId': '1'}");
+                await().untilAsserted(
+                                () -> assertThat(app.runtime.instanceStatus().tokenCheck())
+                                        .asString()
+                                        .contains(instance));
+            }
+            case "A [job is cancelled](#cancelled-jobs) before it has done its work" -> {
+                sendJob();
+                traffic = () -> app.engine.getRuntimeService().deleteProcessInstance(app.start("2"), "cancelled");
+            }
             case "An instance's message never comes" -> {
                 app.inbound(", 'policy': {'expectWithin': 'PT0.1S'}");
                 app.order(WAIT);

@@ -349,7 +349,7 @@ class IncidentTest extends ConsoleFixture {
         browser.picture("console", 572);
         assertThat(texts(".counts .needed"))
                 .containsExactly("2 Parked", "6 Failing", "6 Failed jobs", "2 Overdue", "1 Suspended");
-        assertThat(texts(".counts a:not(.needed)")).containsExactly("0 Unsent", "5 Waiting messages");
+        assertThat(texts(".counts a:not(.needed)")).containsExactly("0 Unsent", "0 Stranded", "5 Waiting messages");
         assertThat(texts(".problems > tbody > tr:first-child"))
                 .satisfiesExactly(
                         row -> assertThat(row).contains("6 Failed job", "ConnectException", "Notify the customer"),

@@ -6,6 +6,7 @@ import { count, phrase, time } from "../text/phrases.js";
 import { describeDue, jobName } from "./job-verdicts.js";
 import { isFailing, repeatsDelivered, unfinishedMessages } from "./messages.js";
 import { describeReceivers } from "./receivers.js";
+import { describeStranded } from "./token-verdicts.js";
 
 /** The limit is per kind, so that many problems of one kind hide none of another. */
 const MAX_PER_KIND = 5;
@@ -46,10 +47,11 @@ function aboutRow(row, fact) {
 }
 
 /** @param {Facts} facts */
-function instancesWithoutToken({ withoutToken = [], order }) {
+function instancesWithoutToken(facts) {
+  const { withoutToken = [], order } = facts;
   return withoutToken.map((id) => ({
     about: order.instance(id),
-    fact: phrase`${order.link(id)} has no token left in its process or in a sub-process.`,
+    fact: phrase`${describeStranded(id, facts)}.`,
   }));
 }
 

@@ -1,4 +1,4 @@
-/** The verdicts on an order with a double token, or without any token. */
+/** The verdicts on an order with a double token, or without a token that can move. */
 import { rowLink } from "../text/links.js";
 import { nameOf, tokenPlace } from "../text/names.js";
 import { phrase, time } from "../text/phrases.js";
@@ -95,21 +95,33 @@ export function secondAnswer({ messages, entries, order }) {
 }
 
 /**
- * A process or sub-process that runs without a token, as after its last two branches have ended at the same time.
+ * A process or sub-process that has no token, or whose tokens all wait at parallel joins.
  * @param {Facts} facts
  * @returns {Verdict | undefined}
  */
-export function instanceWithoutToken({ withoutToken: [id] = [], order }) {
+export function instanceWithoutToken(facts) {
+  const { withoutToken: [id] = [], strandedAt, order } = facts;
   if (!id) {
     return undefined;
   }
   const caller = order.callerOf(id);
+  const entry = strandedAt?.[id] ? "An instance is stuck at a join" : "An instance has no token";
   return {
     about: order.instance(id),
-    why: phrase`${order.link(id)} has no token left in its process or in a sub-process, so it can't end.`,
-    next: [
-      caller && phrase`Its caller ${order.link(caller.id)} waits for it. `,
-      "Follow “An instance has no token” in the manual.",
-    ],
+    why: phrase`${describeStranded(id, facts)}, so it can't end.`,
+    next: [caller && phrase`Its caller ${order.link(caller.id)} waits for it. `, `Follow “${entry}” in the manual.`],
   };
+}
+
+/**
+ * @param {string} id a stranded instance
+ * @param {Facts} facts
+ */
+export function describeStranded(id, { strandedAt, order }) {
+  const join = strandedAt?.[id];
+  if (!join) {
+    return phrase`${order.link(id)} has no token left in its process or in a sub-process`;
+  }
+  const name = order.instance(id)?.positions.find(({ activity }) => activity === join)?.name ?? join;
+  return phrase`${order.link(id)} waits at the join “${name}” for a branch that will not arrive`;
 }

@@ -10,12 +10,12 @@ import { showNotices } from "../components/notices.js";
 import { showProblems } from "../components/problem-table.js";
 import { showNotCounted } from "../components/wait-table.js";
 import { countMessages, isFailing } from "../diagnosis/messages.js";
-import { address } from "../text/links.js";
+import { address, orderLink } from "../text/links.js";
 import { count } from "../text/phrases.js";
 import { backlogProblems, stuckProblems } from "./backlog-problems.js";
 import { showChannels, showOutbound } from "./channels.js";
 import { showDay } from "./chart.js";
-import { overdueProblems, suspendedProblems } from "./instance-problems.js";
+import { overdueProblems, showStrandedAge, strandedProblems, suspendedProblems } from "./instance-problems.js";
 import { lateJobProblems, sendProblems, showLateJobLimits } from "./job-problems.js";
 import { messageProblems } from "./message-problems.js";
 import { findingProblems, showHints } from "./model-findings.js";
@@ -77,7 +77,8 @@ function showOverview(state, chart) {
 }
 
 /** @param {State} state */
-function showCounts({ messages: { groups }, jobs, sends, overdue, suspended }) {
+function showCounts({ messages: { groups }, jobs, sends, overdue, suspended, node: { stranded } }) {
+  const newest = stranded?.instances.at(0);
   const failing = groups.filter(isFailing);
   const reasons = new Set(failing.map(({ reason }) => reason));
   /** @type {(label: string, number: number, href: string | false, needsOperator?: boolean) => Content} */
@@ -105,6 +106,7 @@ function showCounts({ messages: { groups }, jobs, sends, overdue, suspended }) {
       sends.channels.some(({ failing, deadLettered }) => failing + deadLettered > 0),
     ),
     tile("Overdue", overdue.instanceCount, "#/waiting?status=overdue"),
+    tile("Stranded", stranded?.count ?? 0, newest ? orderLink(newest.id).href : false),
     tile("Suspended", suspended.count, "#/suspended"),
     tile(
       "Waiting messages",
@@ -125,6 +127,7 @@ function showIncident({ messages, failures, jobs, late, sends, overdue, suspende
     ...lateJobProblems(late),
     ...sendProblems(sends),
     ...overdueProblems(overdue),
+    ...strandedProblems(node),
     ...suspendedProblems(suspended),
     ...findingProblems(modelCheck),
   ];
@@ -136,6 +139,7 @@ function showIncident({ messages, failures, jobs, late, sends, overdue, suspende
     el("h2", {}, "Problems"),
     problems.length > 0 ? showProblems(problems) : el("p", { class: "diagnosis" }, calm),
     showNotCounted(overdue),
+    showStrandedAge(node),
     showJobLimits(jobs),
     showLateJobLimits(late),
     !failures.complete &&

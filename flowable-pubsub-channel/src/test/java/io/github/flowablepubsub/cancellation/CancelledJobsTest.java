@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.instances;
+package io.github.flowablepubsub.cancellation;
 
 import static io.github.flowablepubsub.lab.Models.flow;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.channel.Delivery;
 import io.github.flowablepubsub.channel.ReceiverLookup;
 import io.github.flowablepubsub.events.InboxEvent;
+import io.github.flowablepubsub.events.Measures;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.InterceptedDataSource;
 import io.github.flowablepubsub.lab.Lab;
@@ -20,7 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.flowable.common.engine.api.delegate.event.FlowableEngineEventType;
 import org.flowable.engine.ManagementService;
 import org.flowable.engine.RuntimeService;
@@ -38,6 +42,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The warnings about cancelled jobs. The async executor is off, so a job stays until a test runs it. */
@@ -46,6 +51,9 @@ class CancelledJobsTest {
     private static final AtomicInteger TESTS = new AtomicInteger();
     private static final Set<String> DELIVERED = ConcurrentHashMap.newKeySet();
     private static final List<String> STATEMENTS = new ArrayList<>();
+    private static final List<String> MEASURED = new CopyOnWriteArrayList<>();
+    private static final String LISTENER =
+            "<extensionElements><flowable:executionListener event='end' expression='${true}'/></extensionElements>";
 
     /** The thread whose statements are recorded. */
     private static volatile @Nullable Thread counted;
@@ -69,10 +77,21 @@ class CancelledJobsTest {
             return Optional.of(Delivery.toInstance(instance, () -> delete(instance)));
         };
         OutboundEventChannelAdapter<String> elsewhere = (body, headers) -> {};
+        Measures measures = new Measures() {
+            @Override
+            public void sendCancelled() {
+                MEASURED.add("Send");
+            }
+
+            @Override
+            public void stepCancelled() {
+                MEASURED.add("Step");
+            }
+        };
         lab = Lab.start(
                 TestDatabase.H2.create(),
                 Map.of("deleting", deleting, "elsewhere", elsewhere),
-                settings -> settings.setListeners(List.of(event -> {
+                settings -> settings.setMeasures(measures).setListeners(List.of(event -> {
                     if (event instanceof InboxEvent.Delivered delivered) {
                         DELIVERED.add(delivered.message().messageId());
                     }
@@ -101,8 +120,16 @@ class CancelledJobsTest {
     }
 
     @AfterEach
-    void closeLog() {
-        log.close();
+    void exactlyTheLoggedJobsAreCounted() {
+        try (log) {
+            assertThat(MEASURED).hasSize(warnings().size() + summarized());
+            assertThat(Set.copyOf(MEASURED))
+                    .isEqualTo(warnings().stream()
+                            .map(line -> line.split(" ", -1)[1])
+                            .collect(Collectors.toSet()));
+        } finally {
+            MEASURED.clear();
+        }
     }
 
     @AfterAll
@@ -299,14 +326,79 @@ class CancelledJobsTest {
     @Test
     void aBroadcastIsReportedWithinTheLogLimit() {
         deploy(step());
-        for (int i = 0; i < 25; i++) {
-            lab.startOrder(key, key);
-        }
+        List<String> instances =
+                Stream.generate(() -> lab.startOrder(key, key)).limit(25).toList();
         cancelByMessage("{\"cardinality\": \"all\"}");
 
         Lab.eventually("all are logged or summarized", () -> warnings().size() + summarized() == 25);
         // A summary in the middle of the broadcast starts the limit again.
         assertThat(warnings()).hasSizeBetween(10, 20).doesNotHaveDuplicates();
+        assertThat(String.join(
+                                "\n",
+                                log.all().stream()
+                                        .filter(line -> line.matches("WARN .* cancelled.*"))
+                                        .toList())
+                        .split("[ ,.]+"))
+                .containsAll(instances);
+    }
+
+    @Test
+    void aSendOfAnotherInstanceDoesNotReplaceOneThatAMigrationDrops() {
+        String instance = start(send("out"));
+        String withSend = jobs(instance).get(0).getProcessDefinitionId();
+        deploy(Models.userTask("instead"));
+        management.executeCommand(command -> {
+            migrate(instance, "instead");
+            return runtime.startProcessInstanceById(withSend, Map.of("auftragId", key));
+        });
+        assertThat(warnings()).containsExactly(sendWarning(instance));
+    }
+
+    private static String end(String content) {
+        return "<endEvent id='STEP' flowable:async='true'>" + content + "</endEvent>";
+    }
+
+    private static String throwing(String content, String flowContent, String next) {
+        return "<intermediateThrowEvent id='STEP' flowable:async='true'>" + content + "</intermediateThrowEvent>"
+                + "<sequenceFlow sourceRef='STEP' targetRef='next'>" + flowContent + "</sequenceFlow>" + next;
+    }
+
+    static Stream<String> endingsWithoutWork() {
+        return Stream.of(end(""), throwing("", "", "<endEvent id='next'/>"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("endingsWithoutWork")
+    void aJobThatOnlyEndsItsBranchIsNotReported(String ending) {
+        String instance = startAt(ending);
+        forgetModels();
+        cancelByMessage("{}");
+        assertThat(jobs(instance)).isEmpty();
+        assertThat(warnings()).isEmpty();
+    }
+
+    static Stream<String> endingsWithWork() {
+        String plain = "<endEvent id='next'/>";
+        return Stream.of(
+                end(LISTENER),
+                end("<errorEventDefinition errorRef='declined'/>"),
+                throwing(LISTENER, "", plain),
+                throwing("<compensateEventDefinition/>", "", plain),
+                throwing("", LISTENER, plain),
+                throwing("", "", "<endEvent id='next'>" + LISTENER + "</endEvent>"),
+                throwing("", "", "<endEvent id='next'><terminateEventDefinition/></endEvent>"),
+                throwing(
+                        "",
+                        "",
+                        plain + flow("STEP", "book") + "<serviceTask id='book' flowable:expression='${true}'/>"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("endingsWithWork")
+    void aJobThatDoesMoreThanEndItsBranchIsReported(String ending) {
+        String instance = startAt(ending);
+        String message = cancelByMessage("{}");
+        assertThat(warnings()).containsExactly(stepWarning(instance, message));
     }
 
     @Test
@@ -436,18 +528,32 @@ class CancelledJobsTest {
 
     /** Deploys a process with one element, which an event sub-process interrupts. */
     private void deploy(String element, String afterCancellation) {
+        deployContent(Models.chainOf(element), afterCancellation);
+    }
+
+    private void deployContent(String content, String afterCancellation) {
         String cancellation =
                 """
                 <subProcess id="cancellation" triggeredByEvent="true">
                   <startEvent id="cancel" isInterrupting="true">%s</startEvent>%s%s
                 </subProcess>"""
                         .formatted(Models.eventOf("orderCompleted"), flow("cancel", "cancelled"), afterCancellation);
-        lab.node.deployProcess(Models.definitions(key, Models.chainOf(element) + cancellation));
+        lab.node.deployProcess(Models.definitions(key, content + cancellation));
     }
 
     private String start(String element) {
         deploy(element);
         return lab.startOrder(key, key);
+    }
+
+    /** Starts an instance that has a job at the element with the id {@code STEP}. */
+    private String startAt(String elements) {
+        deployContent(
+                "<startEvent id='start'/>" + flow("start", task) + elements.replace("STEP", task),
+                Models.userTask("cancelled"));
+        String instance = lab.startOrder(key, key);
+        assertThat(jobs(instance)).extracting(Job::getElementId).containsExactly(task);
+        return instance;
     }
 
     private ProcessInstanceMigrationBuilder migration() {
@@ -504,12 +610,12 @@ class CancelledJobsTest {
 
     private String sendWarning(String instance) {
         return "WARN Send cancelled: event shipped of task " + task + " in instance " + instance
-                + " may not have been published, because its job was deleted. See docs/rules/sending.md#cancelled-jobs";
+                + " may not have been published, because its job was deleted. See docs/troubleshooting.md#a-job-was-cancelled";
     }
 
     private String stepWarning(String instance, String message) {
         return "WARN Step cancelled: asynchronous step " + task + " in instance " + instance
                 + " may not have completed, because message " + message + " of channel " + key
-                + " deleted its job. See docs/rules/sending.md#cancelled-jobs";
+                + " deleted its job. See docs/troubleshooting.md#a-job-was-cancelled";
     }
 }

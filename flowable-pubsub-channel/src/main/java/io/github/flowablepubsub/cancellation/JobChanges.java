@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.instances;
+package io.github.flowablepubsub.cancellation;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,14 +1,14 @@
-package io.github.flowablepubsub.instances;
+package io.github.flowablepubsub.cancellation;
 
+import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.cancellation.JobChanges.Work;
 import io.github.flowablepubsub.channel.PubSubOutboundChannelModel;
 import io.github.flowablepubsub.correlation.CurrentDelivery;
-import io.github.flowablepubsub.instances.JobChanges.Work;
+import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.publisher.SendJobs;
+import io.github.flowablepubsub.publisher.SendTasks;
 import io.github.flowablepubsub.store.AfterCommit;
-import io.github.flowablepubsub.support.LogLimit;
-import io.github.flowablepubsub.support.Logs;
-import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.SendEventServiceTask;
+import org.flowable.common.engine.api.FlowableObjectNotFoundException;
 import org.flowable.common.engine.api.delegate.event.AbstractFlowableEventListener;
 import org.flowable.common.engine.api.delegate.event.FlowableEngineEventType;
 import org.flowable.common.engine.api.delegate.event.FlowableEntityEvent;
@@ -31,35 +32,30 @@ import org.flowable.engine.impl.jobexecutor.AsyncLeaveJobHandler;
 import org.flowable.engine.impl.jobexecutor.AsyncTriggerJobHandler;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntityImpl;
 import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.flowable.engine.migration.ProcessInstanceMigrationCallback;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.eventregistry.model.ChannelModel;
 import org.flowable.job.api.Job;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
- * Warns, after the commit, of work that Flowable drops silently when it cancels a job: any send to Pub/Sub, and an
+ * Reports, after the commit, the work that Flowable drops silently when it cancels a job: any send to Pub/Sub, and an
  * asynchronous step that a delivery cancels. It relies on Flowable's caches, because it runs in the
  * application's transaction.
  */
 @Internal
 public final class CancelledJobs extends AbstractFlowableEventListener {
 
-    private static final Logger log = LoggerFactory.getLogger(CancelledJobs.class);
-
     private static final String CHANGES = JobChanges.class.getName();
-    private static final String SEE = " See docs/rules/sending.md#cancelled-jobs";
     private static final Set<String> STEP_HANDLERS =
             Set.of(AsyncContinuationJobHandler.TYPE, AsyncLeaveJobHandler.TYPE, AsyncTriggerJobHandler.TYPE);
 
     private final EventRegistryEngineConfiguration registry;
-    private final LogLimit<String> byActivity = LogLimit.perMinute(10);
+    private final CancellationReporter reporter;
 
-    public CancelledJobs(EventRegistryEngineConfiguration registry) {
+    public CancelledJobs(EventRegistryEngineConfiguration registry, EventPublisher events) {
         this.registry = registry;
+        this.reporter = new CancellationReporter(events);
     }
 
     public void addTo(ProcessEngineConfigurationImpl engine) {
@@ -72,12 +68,9 @@ public final class CancelledJobs extends AbstractFlowableEventListener {
         engine.setProcessInstanceMigrationCallbacks(callbacks);
     }
 
-    /** Logs how many warnings the log limit has left out since the last call. */
+    /** Logs a summary of the warnings that the log limit has left out since the last call. */
     public void summarize() {
-        byActivity
-                .reset()
-                .forEach((activity, omitted) -> log.warn(
-                        "{} more jobs of activity {} were cancelled; each is logged at DEBUG", omitted, activity));
+        reporter.summarize();
     }
 
     @Override
@@ -109,7 +102,7 @@ public final class CancelledJobs extends AbstractFlowableEventListener {
         JobChanges changes = new JobChanges();
         CurrentDelivery delivery = CurrentDelivery.of(command);
         command.addAttribute(CHANGES, changes);
-        AfterCommit.run(() -> changes.dropped().forEach(work -> warn(work, delivery)));
+        AfterCommit.run(() -> changes.dropped().forEach(work -> reporter.report(work, delivery)));
         return changes;
     }
 
@@ -118,18 +111,28 @@ public final class CancelledJobs extends AbstractFlowableEventListener {
         String handler = job.getJobHandlerType();
         if (handler == null || job.getProcessInstanceId() == null || job.getElementId() == null) {
             return Optional.empty();
-        } else if (SendQuery.precedesSend(handler)
-                && elementOf(job, command) instanceof SendEventServiceTask task
+        } else if (SendTasks.precedesSend(handler)
+                && Iterables.getFirst(elementsOf(job, command), null) instanceof SendEventServiceTask task
                 && mayPublish(task)) {
             return Optional.of(new Work(job.getProcessInstanceId(), job.getElementId(), task.getEventType()));
-        } else if (STEP_HANDLERS.contains(handler) && CurrentDelivery.of(command) != null) {
+        } else if (STEP_HANDLERS.contains(handler)
+                && CurrentDelivery.of(command) != null
+                && !doesNoWork(job, command)) {
             return Optional.of(new Work(job.getProcessInstanceId(), job.getElementId(), null));
         }
         return Optional.empty();
     }
 
-    /** Returns the job's element; null if it is unknown. Only a send job is worth loading a model that is not cached. */
-    private static @Nullable FlowElement elementOf(Job job, CommandContext command) {
+    private static boolean doesNoWork(Job job, CommandContext command) {
+        List<FlowElement> elements = elementsOf(job, command);
+        return !elements.isEmpty() && elements.stream().allMatch(EmptySteps::onlyEndsBranch);
+    }
+
+    /**
+     * Returns the job's element in the model of the job and in that of its execution, as far as they are known. Only a
+     * send job is worth loading a model that is not cached.
+     */
+    private static List<FlowElement> elementsOf(Job job, CommandContext command) {
         var cached = CommandContextUtil.getProcessEngineConfiguration(command).getProcessDefinitionCache();
         // A job that has outlived a migration still names the old version, which may not be cached.
         ExecutionEntityImpl execution =
@@ -137,9 +140,17 @@ public final class CancelledJobs extends AbstractFlowableEventListener {
         return Stream.of(job.getProcessDefinitionId(), execution == null ? null : execution.getProcessDefinitionId())
                 .filter(Objects::nonNull)
                 .filter(definition -> SendJobs.isSend(job) || cached.contains(definition))
-                .flatMap(definition -> new Definitions().element(definition, job.getElementId()).stream())
-                .findFirst()
-                .orElse(null);
+                .flatMap(definition -> element(definition, job.getElementId()).stream())
+                .toList();
+    }
+
+    private static Optional<FlowElement> element(String definition, String id) {
+        try {
+            return Optional.ofNullable(
+                    ProcessDefinitionUtil.getProcess(definition).getFlowElement(id, true));
+        } catch (FlowableObjectNotFoundException e) {
+            return Optional.empty();
+        }
     }
 
     /**
@@ -152,33 +163,8 @@ public final class CancelledJobs extends AbstractFlowableEventListener {
             ChannelModel channel = loaded.getChannelModel();
             isPubSub.merge(channel.getKey(), channel instanceof PubSubOutboundChannelModel, Boolean::logicalOr);
         }
-        return !SendQuery.channels(
-                        SendQuery.channelKeys(task), key -> !key.isEmpty() && isPubSub.getOrDefault(key, true))
+        return !SendTasks.channels(
+                        SendTasks.channelKeys(task), key -> !key.isEmpty() && isPubSub.getOrDefault(key, true))
                 .isEmpty();
-    }
-
-    private void warn(Work work, @Nullable CurrentDelivery delivery) {
-        String activity = Texts.printable(work.activity());
-        Level level = byActivity.allows(activity) ? Level.WARN : Level.DEBUG;
-        if (work.event() != null) {
-            Logs.at(
-                    level,
-                    log,
-                    "Send cancelled: event {} of task {} in instance {} may not have been published, because its job"
-                            + " was deleted." + SEE,
-                    Texts.printable(work.event()),
-                    activity,
-                    work.instance());
-        } else if (delivery != null) {
-            Logs.at(
-                    level,
-                    log,
-                    "Step cancelled: asynchronous step {} in instance {} may not have completed, because message {} of"
-                            + " channel {} deleted its job." + SEE,
-                    activity,
-                    work.instance(),
-                    Texts.printable(delivery.messageId()),
-                    delivery.channel());
-        }
     }
 }
