@@ -171,15 +171,9 @@ final class BpmnDrawing {
             xml.writeEmptyElement("multiInstanceLoopCharacteristics");
             writeAttribute("isSequential", activity.getLoopCharacteristics().isSequential());
         }
-        if (activity instanceof SubProcess subProcess && isExpanded(subProcess)) {
+        if (activity instanceof SubProcess subProcess && SubProcessLayout.isExpanded(model, subProcess)) {
             writeContent(subProcess);
         }
-    }
-
-    private boolean isExpanded(SubProcess subProcess) {
-        return !Boolean.FALSE.equals(model.getGraphicInfo(subProcess.getId()).getExpanded())
-                && subProcess.getFlowElements().stream()
-                        .anyMatch(element -> model.getGraphicInfo(element.getId()) != null);
     }
 
     private void writeLayout() throws XMLStreamException {
@@ -191,7 +185,7 @@ final class BpmnDrawing {
             writeAttribute("bpmnElement", id);
             FlowElement element = model.getFlowElement(id);
             if (element instanceof SubProcess subProcess) {
-                writeAttribute("isExpanded", isExpanded(subProcess));
+                writeAttribute("isExpanded", SubProcessLayout.isExpanded(model, subProcess));
             } else if (element == null) { // a BPMN pool or swimlane; Flowable drops its orientation
                 writeAttribute("isHorizontal", bounds.getWidth() >= bounds.getHeight());
             }

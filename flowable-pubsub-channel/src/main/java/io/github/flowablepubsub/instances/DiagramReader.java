@@ -64,17 +64,12 @@ final class DiagramReader {
             flows.add(waypoints.stream()
                     .map(point -> new Diagram.Point(point.getX(), point.getY()))
                     .toList());
-        } else if (element instanceof SubProcess subProcess && isExpanded(subProcess)) {
+        } else if (element instanceof SubProcess subProcess && SubProcessLayout.isExpanded(model, subProcess)) {
             addShape(element.getId(), element.getName(), Diagram.Kind.CONTAINER);
             subProcess.getFlowElements().forEach(this::add);
         } else if (element instanceof FlowNode) {
             addShape(element.getId(), element.getName(), kind(element));
         }
-    }
-
-    private boolean isExpanded(SubProcess subProcess) {
-        GraphicInfo bounds = model.getGraphicInfo(subProcess.getId());
-        return bounds != null && !Boolean.FALSE.equals(bounds.getExpanded());
     }
 
     private void addShape(String id, @Nullable String name, Diagram.Kind kind) {
