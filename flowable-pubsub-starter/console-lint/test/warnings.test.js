@@ -23,10 +23,12 @@ test("a bulk retry warns of a dead node only for parked messages", () => {
   assert.deepEqual(bulkWarnings("retry", [{ state: "OPEN", reason: "IN_WORK" }]), []);
 });
 
-test("a bulk retry warns in general only of the messages that can't be checked", () => {
+test("a bulk retry warns in general only of the copies that it can't find", () => {
   const kinds = [{ state: "PARKED", reason: "UNREADABLE" }];
-  assert.doesNotMatch(read(bulkWarnings("retry", kinds, 0)), /twice/);
-  assert.match(read(bulkWarnings("retry", kinds, 3)), /whether 3 messages.*processed twice/);
+  const warnings = (copies) => read(bulkWarnings("retry", kinds, { unchecked: [], pendingLater: [], ...copies }));
+  assert.doesNotMatch(warnings({}), /twice/);
+  assert.match(warnings({ unchecked: [1, 2, 3, 4], pendingLater: [4] }), /whether 3 messages.*processed twice/);
+  assert.match(warnings({ withoutDeduplicationKey: true }), /processed twice if a resend is still in Pub.Sub/);
 });
 
 test("a delivery offers to remove the other token, or says why it can't", () => {

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.Rival;
 import java.util.Optional;
@@ -49,7 +50,12 @@ public record RivalMessages(InboxSession session, Set<String> events, @Nullable 
 
     /** Returns the first delivered message that was published or stored after the given one. */
     public Optional<InboxMessage> deliveredAfter(InboxMessage message) {
-        return find(Rival.DELIVERED_AFTER, message.id());
+        return laterThan(message).filter(later -> later.state() == MessageState.DONE);
+    }
+
+    /** Returns the first delivered message after the given one, or else the first open or waiting one. */
+    public Optional<InboxMessage> laterThan(InboxMessage message) {
+        return find(Rival.LATER, message.id());
     }
 
     private Optional<InboxMessage> find(Rival which, long row) {

@@ -54,7 +54,7 @@ public final class LaneOrder {
         return channel.options().strictOrder();
     }
 
-    static boolean waitsForParked(RegisteredChannel channel) {
+    public static boolean waitsForParked(RegisteredChannel channel) {
         return channel.config().policy().parking().laterMessages() == ChannelPolicy.LaterMessages.WAIT;
     }
 

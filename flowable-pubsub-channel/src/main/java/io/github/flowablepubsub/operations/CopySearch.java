@@ -4,12 +4,13 @@ import com.google.common.collect.Lists;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.delivery.LaneOrder;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper;
-import io.github.flowablepubsub.store.InstanceMapper.LatestDelivered;
+import io.github.flowablepubsub.store.InstanceMapper.Latest;
 import io.github.flowablepubsub.store.OperatorMapper.KeyedMatch;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +39,28 @@ final class CopySearch {
         }
     }
 
+    /** The latest delivered and the latest pending messages of each correlation key. */
+    private static final class LaterMessages {
+        private final Map<String, Latest> delivered = new HashMap<>();
+        private final Map<String, Latest> pending = new HashMap<>();
+
+        void add(Latest latest) {
+            (latest.state() == MessageState.DONE ? delivered : pending).merge(latest.key(), latest, Latest::merge);
+        }
+
+        boolean deliveredAfter(KeyedMatch message) {
+            return isAfter(delivered.get(message.key()), message);
+        }
+
+        boolean pendingAfter(KeyedMatch message) {
+            return isAfter(pending.get(message.key()), message);
+        }
+
+        private static boolean isAfter(@Nullable Latest latest, KeyedMatch message) {
+            return latest != null && latest.isAfter(message);
+        }
+    }
+
     private CopySearch() {}
 
     static InboxSelection.Copies among(InboxSession session, ChannelRegistry channels, List<KeyedMatch> selected) {
@@ -45,58 +68,69 @@ final class CopySearch {
         List<Long> conflicts = new ArrayList<>();
         List<Long> deliveredLater = new ArrayList<>();
         List<Long> unchecked = new ArrayList<>();
+        List<Long> pendingLater = new ArrayList<>();
+        List<Long> holdingBack = new ArrayList<>();
         Map<Kind, List<KeyedMatch>> parked = selected.stream()
                 .filter(message -> message.state() == MessageState.PARKED)
                 .collect(Collectors.groupingBy(Kind::of));
         parked.forEach((kind, messages) -> {
             RegisteredChannel channel = channels.find(kind.channel()).orElse(null);
-            Set<Long> followed = followedByDelivery(session, channel, kind, messages);
+            LaterMessages later = laterMessages(session, channel, kind, messages);
             Set<Long> repeated = deduplicates(channel) ? Set.of() : followedByAnother(messages);
+            boolean holdsBack = channel != null && LaneOrder.waitsForParked(channel);
             for (KeyedMatch message : messages) {
                 if (Reason.DUPLICATE_CONFLICT.name().equals(message.reason())) {
                     conflicts.add(message.id());
-                } else if (followed.contains(message.id())) {
-                    deliveredLater.add(message.id());
-                } else if (repeated.contains(message.id()) || mayHaveUnseenCopy(channel, message, now)) {
+                    continue;
+                }
+                boolean delivered = later.deliveredAfter(message);
+                if (delivered || later.pendingAfter(message)) {
+                    (delivered ? deliveredLater : pendingLater).add(message.id());
+                    if (holdsBack) {
+                        holdingBack.add(message.id());
+                    }
+                }
+                if (!delivered && (repeated.contains(message.id()) || mayHaveUnseenCopy(channel, message, now))) {
                     unchecked.add(message.id());
                 }
             }
         });
-        return new InboxSelection.Copies(sorted(conflicts), sorted(deliveredLater), sorted(unchecked));
+        boolean withoutDeduplicationKey = parked.keySet().stream()
+                .anyMatch(kind -> !deduplicates(channels.find(kind.channel()).orElse(null)));
+        return new InboxSelection.Copies(
+                sorted(conflicts),
+                sorted(deliveredLater),
+                sorted(unchecked),
+                sorted(pendingLater),
+                sorted(holdingBack),
+                withoutDeduplicationKey);
     }
 
     /**
-     * Returns the rows after which a message with their event and key was delivered, unless a retry would be
-     * deduplicated against that message. It would not if the channel got its deduplication key only afterwards.
+     * Finds the delivered and pending messages with these messages' event and keys, except those against which a retry
+     * would be deduplicated. It would not be if the channel got its deduplication key only afterwards.
      */
-    private static Set<Long> followedByDelivery(
+    private static LaterMessages laterMessages(
             InboxSession session, @Nullable RegisteredChannel channel, Kind kind, List<KeyedMatch> messages) {
+        LaterMessages later = new LaterMessages();
         if (kind.event() == null) {
-            return Set.of();
+            return later;
         }
         Set<String> events =
                 channel == null ? Set.of(kind.event()) : channel.config().equivalentEvents(kind.event());
-        Map<String, LatestDelivered> byKey = new HashMap<>();
         for (String event : events) {
             // Most deduplication keys are compared only within one event.
             boolean deduplicated = deduplicates(channel) && event.equals(kind.event());
-            deliveries(session.instances(), kind, messages, event, deduplicated)
-                    .forEach(each -> byKey.merge(each.key(), each, LatestDelivered::merge));
+            latest(session.instances(), kind, messages, event, deduplicated).forEach(later::add);
         }
-        return messages.stream()
-                .filter(message -> {
-                    LatestDelivered latest = byKey.get(message.key());
-                    return latest != null && latest.isAfter(message);
-                })
-                .map(KeyedMatch::id)
-                .collect(Collectors.toSet());
+        return later;
     }
 
     /**
-     * Looks up the deliveries of the messages' keys. If the messages are a large part of the table, one scan is faster,
-     * unless it finds too many deliveries of other keys.
+     * Looks up the messages' keys in the index. If the messages are a large part of the table, one scan is faster,
+     * unless it finds too many messages of other keys.
      */
-    private static List<LatestDelivered> deliveries(
+    private static List<Latest> latest(
             InstanceMapper mapper, Kind kind, List<KeyedMatch> messages, String event, boolean deduplicated) {
         List<String> keys = messages.stream()
                 .map(KeyedMatch::key)
@@ -108,15 +142,14 @@ final class CopySearch {
             long published =
                     messages.stream().mapToLong(KeyedMatch::publishedAt).min().orElseThrow();
             int limit = 2 * keys.size();
-            List<LatestDelivered> scanned =
-                    mapper.deliveredAfter(row, published, event, kind.tenant(), kind.channel(), deduplicated, limit);
+            List<Latest> scanned =
+                    mapper.laterOfAnyKey(row, published, event, kind.tenant(), kind.channel(), deduplicated, limit);
             if (scanned.size() < limit) {
                 return scanned;
             }
         }
         return Lists.partition(keys, KEYS_PER_QUERY).stream()
-                .flatMap(some ->
-                        mapper.latestDelivered(some, event, kind.tenant(), kind.channel(), deduplicated).stream())
+                .flatMap(some -> mapper.latestOfKeys(some, event, kind.tenant(), kind.channel(), deduplicated).stream())
                 .toList();
     }
 

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  *     known. Empty if there is no conflict, or retention has removed the other message
  * @param choices for a conflict, {@code nextStep} as a list of alternatives, of which the operator chooses one;
  *     otherwise empty
+ * @param later a later message with this parked message's event and correlation key, which may be a corrected copy: the
+ *     first delivered one, or else the first open or waiting one. Null if there is none, for a conflict, and if
+ *     {@code enteredInstead} is set
  */
 public record Diagnosis(
         String cause,
@@ -25,7 +28,8 @@ public record Diagnosis(
         @Nullable Long enteredInstead,
         @Nullable Long mayRepeat,
         List<Copy> copies,
-        List<String> choices) {
+        List<String> choices,
+        @Nullable Copy later) {
 
     /**
      * Describes another message that may report the same event.
@@ -40,6 +44,18 @@ public record Diagnosis(
             @Nullable String event,
             @Nullable String correlationKey,
             List<String> instances) {}
+
+    /** Creates a diagnosis without {@code later}. */
+    public Diagnosis(
+            String cause,
+            String nextStep,
+            @Nullable Long blockedBy,
+            @Nullable Long enteredInstead,
+            @Nullable Long mayRepeat,
+            List<Copy> copies,
+            List<String> choices) {
+        this(cause, nextStep, blockedBy, enteredInstead, mayRepeat, copies, choices, null);
+    }
 
     /** Creates a diagnosis without {@code copies} and {@code choices}. */
     public Diagnosis(

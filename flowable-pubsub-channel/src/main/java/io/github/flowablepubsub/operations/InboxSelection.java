@@ -18,7 +18,7 @@ public record InboxSelection(List<Long> ids, List<InboxCount> counts, boolean co
 
     /**
      * The row ids of the selected parked messages whose retry may process an event twice. Each list is in ascending
-     * order, and no message is in two lists.
+     * order, and no message is in two of the first three lists.
      *
      * @param conflicts the messages that are parked as {@code DUPLICATE_CONFLICT}
      * @param deliveredLater the messages after which another one with their event and correlation key was delivered.
@@ -27,8 +27,26 @@ public record InboxSelection(List<Long> ids, List<InboxCount> counts, boolean co
      * @param unchecked the messages for which that is unknown: they are older than the deduplication window. On a
      *     channel without a deduplication key, also those that have no correlation key, or share it with a later parked
      *     message of the selection
+     * @param pendingLater like {@code deliveredLater}, but the later message is still {@code OPEN} or {@code WAITING}.
+     *     These messages are in neither of the first two lists, but may be {@code unchecked} too
+     * @param holdingBack those of {@code deliveredLater} and {@code pendingLater} whose channel has
+     *     {@code parking.laterMessages: wait}. The later messages of their keys wait for as long as they stay parked
+     * @param withoutDeduplicationKey whether a selected parked message's channel has no deduplication key, or is not
+     *     known. A copy that is still in Pub/Sub is then processed too
      */
-    public record Copies(List<Long> conflicts, List<Long> deliveredLater, List<Long> unchecked) {}
+    public record Copies(
+            List<Long> conflicts,
+            List<Long> deliveredLater,
+            List<Long> unchecked,
+            List<Long> pendingLater,
+            List<Long> holdingBack,
+            boolean withoutDeduplicationKey) {
+
+        /** Creates copies with the last two lists empty, and {@code withoutDeduplicationKey} set to false. */
+        public Copies(List<Long> conflicts, List<Long> deliveredLater, List<Long> unchecked) {
+            this(conflicts, deliveredLater, unchecked, List.of(), List.of(), false);
+        }
+    }
 
     /** Creates a selection without {@code copies}. */
     public InboxSelection(List<Long> ids, List<InboxCount> counts, boolean complete) {

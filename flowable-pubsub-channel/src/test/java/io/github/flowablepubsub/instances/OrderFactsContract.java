@@ -31,6 +31,8 @@ abstract class OrderFactsContract
             engine.setEnableProcessDefinitionHistoryLevel(true);
         });
         lab.channel("completions", "{}");
+        Lab.eventually(
+                "deployed", () -> !lab.node.pubsub.inbox().inboundChannels().isEmpty());
     }
 
     @AfterAll

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxFilter;
+import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.QueryLimits;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +59,44 @@ public interface CopySearchContract {
         assertThat(copies(parked, parked).deliveredLater().contains(parked))
                 .isEqualTo(inbox().diagnose(parked).orElseThrow().mayRepeat() != null)
                 .isEqualTo(copy);
+    }
+
+    /** The pending rows belong to no deployed channel, so that the relay leaves them alone. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            # a key's messages, oldest first | state of the first parked one's possible copy
+            PARKED OPEN           | OPEN
+            PARKED WAITING        | WAITING
+            DONE PARKED WAITING   | WAITING
+            PARKED WAITING DONE   | DONE
+            PARKED DONE OPEN      | DONE
+            WAITING PARKED OPEN   | OPEN
+            OPEN WAITING PARKED   |
+            PARKED PARKED         |
+            """)
+    default void copiesMayStillBePending(String states, @Nullable MessageState expected) {
+        List<String> history = List.of(states.split(" "));
+        List<String> key = List.of("copy-" + UUID.randomUUID());
+        List<Long> rows =
+                history.stream().map(state -> insert("pending", state, key)).toList();
+        long parked = rows.get(history.indexOf("PARKED"));
+
+        InboxSelection.Copies copies = copies(parked, parked);
+        Diagnosis page = inbox().diagnose(parked).orElseThrow();
+        lab().inbox.sql("delete from FLW_PUBSUB_INBOX where CHANNEL_KEY_ = 'pending'");
+
+        boolean delivered = expected == MessageState.DONE;
+        assertThat(page.later() == null ? null : page.later().state()).isEqualTo(expected);
+        assertThat(copies.pendingLater().contains(parked)).isEqualTo(expected != null && !delivered);
+        assertThat(copies.deliveredLater().contains(parked))
+                .isEqualTo(page.mayRepeat() != null)
+                .isEqualTo(delivered);
+        assertThat(copies.unchecked().contains(parked))
+                .as("its channel is not known")
+                .isEqualTo(!delivered);
     }
 
     @Test
@@ -121,9 +161,13 @@ public interface CopySearchContract {
         long last = insert("resent", "PARKED", keys);
         update(first, "PUBLISHED_AT_ = timestamp '2037-01-01 00:00:00'");
         insert("resent", "DONE", Collections.nCopies(manyOthers ? keys.size() + 10 : 1, "resent-other"));
-        insert("resent", "DONE", keys.subList(2, keys.size()));
+        insert("resent", "DONE", keys.subList(4, keys.size()));
+        insert("resent", "OPEN", keys.subList(2, 3));
+        insert("resent", "WAITING", keys.subList(3, 5));
 
-        assertThat(copies(first, last).deliveredLater()).as("all but the first").hasSize(keys.size() - 1);
+        InboxSelection.Copies copies = copies(first, last);
+        assertThat(copies.pendingLater()).hasSize(2);
+        assertThat(copies.deliveredLater()).as("all others but the first").hasSize(keys.size() - 3);
         lab().inbox.sql("delete from FLW_PUBSUB_INBOX where CHANNEL_KEY_ = 'resent'");
     }
 

@@ -9,6 +9,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.operations.EditPreview;
 import io.github.flowablepubsub.sample.browser.Accessibility;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,6 +43,7 @@ class DoubleBookingPageTest extends ConsoleFixture {
     private static final String NO_KEY = "none";
     private static final String RENAMING = "renaming";
     private static final String CHECKED = "checked";
+    private static final String CONTINUE = "continue";
 
     /** The instance waits again after a booking, so that a surplus delivery shows as a second booking. */
     private static final String MODEL =
@@ -78,13 +80,15 @@ class DoubleBookingPageTest extends ConsoleFixture {
             """
             {"key": "%1$s", "channelType": "inbound", "type": "pubsub", "subscription": "%1$s-sub",
              "channelEventKeyDetection": {"fixedValue": "%5$s"}, %2$s
-             "policy": {"deduplication": {"key": "%4$s"}, "expectWithin": "%3$s"}}
+             "policy": {"deduplication": {"key": "%4$s"}, "expectWithin": "%3$s",
+               "parking": {"laterMessages": "%6$s"}}}
             """;
 
     private final List<String> bookings = new CopyOnWriteArrayList<>();
     private final Map<String, RuntimeException> failures = new ConcurrentHashMap<>();
     private RuntimeService runtime;
     private JdbcTemplate database;
+    private String laterMessages = CONTINUE;
 
     @BeforeAll
     void setUp() {
@@ -116,7 +120,7 @@ class DoubleBookingPageTest extends ConsoleFixture {
                 .addString("lookedUp.bpmn20.xml", MODEL.formatted(LOOKED_UP, "", "manualTask"))
                 .addString("paid.event", EVENT.formatted(PAID))
                 .addString("lookedUp.event", EVENT.formatted(LOOKED_UP))
-                .addString("paid.channel", CHANNEL.formatted(PAID, "", "P1D", BY_REFERENCE, PAID))
+                .addString("paid.channel", CHANNEL.formatted(PAID, "", "P1D", BY_REFERENCE, PAID, CONTINUE))
                 .deploy();
         deployLookup("{\"required\": [\"id\"]}");
         soon().until(() -> inbox.inboundChannels().size() == 2);
@@ -128,6 +132,8 @@ class DoubleBookingPageTest extends ConsoleFixture {
         runtime.createProcessInstanceQuery().list().forEach(each -> runtime.deleteProcessInstance(each.getId(), ""));
         List.of("FLW_PUBSUB_INBOX", "FLW_PUBSUB_DEDUP", "FLW_PUBSUB_AUDIT")
                 .forEach(table -> database.update("delete from " + table));
+        inbox.resume(new ChannelId(RENAMING, ""), "erika", null);
+        laterMessages = CONTINUE;
         bookings.clear();
         failures.clear();
         browser.run("document.querySelector('dialog')?.close(); document.querySelector('#news').replaceChildren()");
@@ -196,6 +202,117 @@ class DoubleBookingPageTest extends ConsoleFixture {
     }
 
     @Test
+    void aRetryDuringAPauseLeavesOutWhatWasSentAgain() throws IOException {
+        parkAndResend(NO_KEY, 20, 0);
+        show("/", "Unreadable");
+        browser.click(By.cssSelector("[aria-label='Pause renaming']"));
+        confirm("The channel was paused");
+        IntStream.range(0, 10).forEach(i -> publish(RENAMING, body("A-" + i, "first"), MessageState.OPEN));
+
+        show("/", "Unreadable");
+        String dialog = dialogOf("Retry all");
+        look("pending");
+        confirm("were retried");
+        show("/", "Resume");
+        dialogOf("Resume");
+        confirm("The channel was resumed");
+
+        assertThat(settledBookings()).hasSize(20).doesNotHaveDuplicates();
+        assertThat(dialog)
+                .startsWith("Retry 10 of 20")
+                .contains("For 10 messages, a later one with the same event and key is pending.")
+                .doesNotContain("was delivered", "keep waiting");
+    }
+
+    @Test
+    void aRetryLeavesOutAMessageWhoseCopyIsBuffered() throws IOException {
+        deployRenaming(NO_KEY, "/note");
+        List.of("A-0", "A-1").forEach(this::parkRenamed);
+        publish(RENAMING, body("A-0", "first"), MessageState.WAITING);
+        deployRenaming(NO_KEY, "/note", "/remark");
+
+        show("/", "Unreadable");
+        dialogOf("Retry all");
+        confirm("(was|were) retried");
+        List.of("A-0", "A-1").forEach(order -> begin(PAID, order));
+
+        assertThat(settledBookings()).containsExactlyInAnyOrder("A-0", "A-1");
+    }
+
+    @Test
+    void aMessagesPageComparesItWithItsPendingAndThenDeliveredCopy() throws IOException {
+        deployRenaming(NO_KEY, "/note");
+        long parked = parkRenamed("A-0").id();
+        publish(RENAMING, body("A-0", "corrected"), MessageState.WAITING);
+
+        assertThat(show("/" + parked, "Delivery attempts")).contains("with this event and key is pending");
+        assertThat(texts(".copies pre")).hasSize(2).endsWith(body("A-0", "corrected"));
+        assertThat(texts(".diagnosis button:not(.main)")).containsExactly("Retry", "Edit and retry", "Discard");
+        look("pending-page");
+        assertThat(dialogOf("Retry")).contains("is pending", "processed twice");
+        press("Cancel");
+        EditPreview edit = inbox.preview(parked, body("A-0", "edited").getBytes(UTF_8), Map.of())
+                .orElseThrow();
+        assertThat(edit.warning()).contains("is pending");
+        assertThat(edit.deliveredCopy()).isNull();
+        begin(PAID, "A-0");
+        assertThat(settledBookings()).containsExactly("A-0");
+
+        assertThat(show("/" + parked, "Delivery attempts")).contains("with this event and key was delivered");
+        assertThat(texts(".copies pre")).hasSize(2).endsWith(body("A-0", "corrected"));
+        look("delivered-page");
+    }
+
+    @Test
+    void theOperatorLearnsThatAMessageThatIsLeftOutHoldsBackItsInstalments() throws IOException {
+        laterMessages = "wait";
+        parkAndResend(NO_KEY, 3, 0);
+        publish(RENAMING, body("A-0", "second").replace("P-", "P2-"), MessageState.WAITING);
+        publish(RENAMING, body("A-1", "first"), MessageState.WAITING);
+
+        show("/", "Unreadable");
+        assertThat(dialogOf("Retry all")).startsWith("Retry 1 of 3").contains("keep waiting");
+        look("held-back");
+        assertThat(confirm("1 message was retried")).contains("keep waiting");
+        List<Long> leftOut = inbox.select(InboxFilter.PARKED, false).ids();
+        assertThat(show("/" + leftOut.get(0), "P2-A-0")).contains("keep waiting");
+        look("held-back-page");
+        dialogOf("Retry");
+        confirm("The message was retried");
+        show("/" + leftOut.get(1), "corrected copy, discard this one");
+        dialogOf("Discard");
+        confirm("The message was discarded");
+
+        assertThat(settledBookings()).containsExactlyInAnyOrder("A-0", "A-0", "A-1", "A-2");
+    }
+
+    @Test
+    void theBoxStillIncludesAMessageWhoseNextInstalmentIsDeliveredDuringTheDialog() throws IOException {
+        deployRenaming(NO_KEY, "/note");
+        parkRenamed("A-0");
+        publish(RENAMING, body("A-0", "second"), MessageState.WAITING);
+        deployRenaming(NO_KEY, "/note", "/remark");
+
+        show("/", "Unreadable");
+        assertThat(dialogOf("Retry all")).startsWith("Retry 0 of 1");
+        browser.click(By.name("withSentAgain"));
+        begin(PAID, "A-0");
+        assertThat(settledBookings()).containsExactly("A-0");
+        confirm("1 message was retried");
+
+        assertThat(settledBookings()).containsExactly("A-0", "A-0");
+    }
+
+    @Test
+    void withoutADeduplicationKeyARetryAlwaysWarnsOfResends() throws IOException {
+        parkAndResend(NO_KEY, 1, 0);
+
+        show("/", "Unreadable");
+
+        assertThat(dialogOf("Retry all")).contains("still in Pub/Sub", "Retry 1 Cancel");
+    }
+
+    @Test
     void aRetryOfSelectedRowsCountsOnlyTheirCopies() throws IOException {
         parkAndResend(NO_KEY, 3, 2);
 
@@ -233,7 +350,7 @@ class DoubleBookingPageTest extends ConsoleFixture {
 
         show("/messages?reason=UNREADABLE", "2 messages");
         assertThat(dialogOf("Retry all 2")).contains("Retry 1 Cancel");
-        browser.click(By.name("withDeliveredLater"));
+        browser.click(By.name("withSentAgain"));
         publish(RENAMING, body("A-1", "first"), MessageState.DONE);
         confirm("1 message was retried.*It stays parked");
 
@@ -262,7 +379,7 @@ class DoubleBookingPageTest extends ConsoleFixture {
 
         assertThat(dialogOf("Retry all 4")).startsWith("Retry 1 of 4").contains("can't tell whether 1 message");
         look("all-kinds");
-        browser.click(By.name("withDeliveredLater"));
+        browser.click(By.name("withSentAgain"));
         confirm("3 messages were retried. 1 conflicting duplicate was left out");
         assertThat(settledBookings()).containsOnlyOnce("C-1");
     }
@@ -462,7 +579,8 @@ class DoubleBookingPageTest extends ConsoleFixture {
         app.getBean(RepositoryService.class)
                 .createDeployment()
                 .addString(
-                        "lookedUp.channel", CHANNEL.formatted(LOOKED_UP, options, "PT0.001S", BY_REFERENCE, LOOKED_UP))
+                        "lookedUp.channel",
+                        CHANNEL.formatted(LOOKED_UP, options, "PT0.001S", BY_REFERENCE, LOOKED_UP, CONTINUE))
                 .deploy();
     }
 
@@ -471,10 +589,14 @@ class DoubleBookingPageTest extends ConsoleFixture {
         deployRenaming(deduplication, "/note");
         for (int i = 0; i < parked; i++) {
             begin(PAID, "A-" + i);
-            publish(RENAMING, body("A-" + i, "first").replace("note", "remark"), MessageState.PARKED);
+            parkRenamed("A-" + i);
         }
         IntStream.range(0, resent).forEach(i -> publish(RENAMING, body("A-" + i, "first"), MessageState.DONE));
         deployRenaming(deduplication, "/note", "/remark");
+    }
+
+    private InboxMessage parkRenamed(String order) {
+        return publish(RENAMING, body(order, "first").replace("note", "remark"), MessageState.PARKED);
     }
 
     private void secondInstalment(String order) {
@@ -489,7 +611,9 @@ class DoubleBookingPageTest extends ConsoleFixture {
                         .formatted(String.join("\", \"", paths));
         app.getBean(RepositoryService.class)
                 .createDeployment()
-                .addString("renaming.channel", CHANNEL.formatted(RENAMING, mapping, "P1D", deduplication, PAID))
+                .addString(
+                        "renaming.channel",
+                        CHANNEL.formatted(RENAMING, mapping, "P1D", deduplication, PAID, laterMessages))
                 .deploy();
     }
 

@@ -4,23 +4,45 @@ import { el } from "../components/dom.js";
 import { query } from "../text/links.js";
 import { count, phrase } from "../text/phrases.js";
 
-/** @type {{ list: keyof Copies, box: string, name: (number: number) => string, risk: Phrase }[]} */
+const KEEP_WAITING =
+  "A message that is left out holds back the later ones of its key. They keep waiting until you retry or discard it.";
+
+/**
+ * @type {{
+ *   rows: (copies: Copies) => number[],
+ *   box: string,
+ *   name: (number: number) => string,
+ *   risk: (copies: Copies) => Phrase,
+ * }[]}
+ */
 const KINDS = [
   {
-    list: "conflicts",
+    rows: ({ conflicts }) => conflicts,
     box: "withConflicts",
     name: (number) => count(number, "conflicting duplicate"),
-    risk: phrase`Conflicts are left out unless you tick the box. A retried conflict is delivered even if its copy was,
-      so the event may be processed twice.`,
+    risk: () => phrase`Conflicts are left out unless you tick the box. A retried conflict is delivered even if its
+      copy was, so the event may be processed twice.`,
   },
   {
-    list: "deliveredLater",
-    box: "withDeliveredLater",
+    rows: ({ deliveredLater, pendingLater }) => [...deliveredLater, ...pendingLater],
+    box: "withSentAgain",
     name: (number) => `${count(number, "message")} that may have been sent again`,
-    risk: phrase`A message is left out if a later one with its event and key was delivered. Tick the box only if they
-      are separate events. A copy would be processed twice.`,
+    risk: ({ deliveredLater, pendingLater }) => [
+      describeLater(deliveredLater, "was delivered"),
+      describeLater(pendingLater, "is pending"),
+      phrase`Such messages are left out, because a copy would be processed twice. Tick the box only if they are
+        separate events.`,
+    ],
   },
 ];
+
+/**
+ * @param {number[]} rows
+ * @param {string} state of their later messages
+ */
+function describeLater({ length }, state) {
+  return length > 0 && `For ${count(length, "message")}, a later one with the same event and key ${state}. `;
+}
 
 /**
  * @param {number[]} ids in ascending order
@@ -43,6 +65,9 @@ export async function loadCopies(ids, filter) {
     conflicts: among(copies.conflicts),
     deliveredLater: among(copies.deliveredLater),
     unchecked: among(copies.unchecked),
+    pendingLater: among(copies.pendingLater),
+    holdingBack: among(copies.holdingBack),
+    withoutDeduplicationKey: copies.withoutDeduplicationKey,
   };
 }
 
@@ -53,9 +78,9 @@ export async function loadCopies(ids, filter) {
  * @param {{ title: HTMLElement, button: HTMLButtonElement, what: string }} dialog
  */
 export function askForCopies(copies, total, { title, button, what }) {
-  const choices = KINDS.filter(({ list }) => copies[list].length > 0).map((kind) => ({
+  const choices = KINDS.filter(({ rows }) => rows(copies).length > 0).map((kind) => ({
     ...kind,
-    number: copies[kind.list].length,
+    number: kind.rows(copies).length,
     input: el("input", { type: "checkbox", name: kind.box, change }),
   }));
   function change() {
@@ -65,10 +90,11 @@ export function askForCopies(copies, total, { title, button, what }) {
     button.disabled = retried === 0;
   }
   change();
-  return choices.map(({ risk, input, name, number }) => [
-    el("p", { class: "notice" }, risk),
+  const boxes = choices.map(({ risk, input, name, number }) => [
+    el("p", { class: "notice" }, risk(copies)),
     el("label", { class: "check" }, input, el("span", {}, `Include ${name(number)}`)),
   ]);
+  return [boxes, copies.holdingBack.length > 0 && el("p", { class: "notice" }, KEEP_WAITING)];
 }
 
 /**
@@ -82,13 +108,14 @@ export function askForCopies(copies, total, { title, button, what }) {
 export async function withoutCopies(ids, filter, counted, answer) {
   const current = await loadCopies(ids, filter);
   const chosen = new Set(ids);
-  const notes = KINDS.map(({ list, box, name }) => {
-    const included = new Set(answer[box] ? counted[list] : []);
-    [...counted[list], ...current[list]].filter((id) => !included.has(id)).forEach((id) => chosen.delete(id));
-    const left = current[list].filter((id) => !included.has(id)).length;
+  const notes = KINDS.map(({ rows, box, name }) => {
+    const included = new Set(answer[box] ? rows(counted) : []);
+    [...rows(counted), ...rows(current)].filter((id) => !included.has(id)).forEach((id) => chosen.delete(id));
+    const left = rows(current).filter((id) => !included.has(id)).length;
     return left === 0
       ? ""
       : ` ${name(left)} ${left === 1 ? "was left out. It stays" : "were left out. They stay"} parked.`;
   });
-  return { chosen: [...chosen], note: notes.join("") };
+  const holdsBack = current.holdingBack.some((id) => !chosen.has(id));
+  return { chosen: [...chosen], note: notes.join("") + (holdsBack ? ` ${KEEP_WAITING}` : "") };
 }

@@ -111,9 +111,7 @@ async function confirmAndRun(action, filter, selection, what) {
   const title = el("span", {}, `${name} ${what}?`);
   const copies = action === "retry" && ("copies" in selection ? selection.copies : await loadCopies(ids, filter));
   const kinds = counts.length > 0 ? counts : [{ state: filter.state ?? "", reason: filter.reason }];
-  const warnings = bulkWarnings(action, kinds, copies ? copies.unchecked.length : 0).map((warning) =>
-    el("li", {}, warning),
-  );
+  const warnings = bulkWarnings(action, kinds, copies).map((warning) => el("li", {}, warning));
   const content = [
     rows.length > 0 && table("Affected messages", ["Count", "Event", "State"], rows),
     copies && askForCopies(copies, ids.length, { title, button, what }),

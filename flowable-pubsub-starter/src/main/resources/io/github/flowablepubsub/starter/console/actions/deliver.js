@@ -4,7 +4,7 @@ import { session } from "../api/requests.js";
 import { el } from "../components/dom.js";
 import { errorText } from "../components/loading.js";
 import { assessDelivery } from "../diagnosis/delivery-warnings.js";
-import { deliveredWarnings } from "../diagnosis/warnings.js";
+import { copyWarnings } from "../diagnosis/warnings.js";
 import { messageTitle } from "../text/names.js";
 import { count, phrase } from "../text/phrases.js";
 import { change, mainButton, report, showWarnings } from "./dialog.js";
@@ -37,7 +37,7 @@ function confirmDelivery(message, receiver, tokens) {
   const others = twins === 1 ? "the other token" : `the ${count(twins, "other token")}`;
   const remove = el("input", { type: "checkbox", checked: mayRemoveTwins });
   const content = [
-    showWarnings(deliveredWarnings(message)),
+    showWarnings(copyWarnings(message)),
     el("p", {}, "Only this receiver gets it. ", el("small", { class: "quiet" }, `Execution ${receiver}`)),
     showWarnings(warnings),
     mayRemoveTwins && el("label", { class: "check" }, remove, `Remove ${others}, with any timers and jobs`),

@@ -10,7 +10,7 @@ import { contentFields, previewFor } from "./preview.js";
 export function editMessage(message) {
   const { id, payloadIsBase64, nextAttempt } = message;
   const button = mainButton("Save and retry");
-  button.classList.toggle("main", message.diagnosis.mayRepeat === undefined);
+  button.classList.toggle("main", message.diagnosis.mayRepeat === undefined && !message.diagnosis.later);
   const preview = previewFor(button, async () => {
     const result = await post(`/messages/${id}/preview`, {
       payload: fields.body.value,

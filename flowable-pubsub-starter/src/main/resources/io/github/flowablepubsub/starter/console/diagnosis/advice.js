@@ -41,9 +41,9 @@ export function advisedAction({ state, reason = "" }) {
  * A link to the message that this one may repeat. If there is one, the operator has to decide, so no button is filled.
  * @param {MessageDetails} message
  */
-export function otherLink({ diagnosis: { enteredInstead, mayRepeat = enteredInstead } }) {
-  const which = mayRepeat === enteredInstead ? "entered" : "other";
-  return mayRepeat !== undefined && rowLink(mayRepeat, `Open the ${which} message`);
+export function otherLink({ diagnosis: { later, mayRepeat, enteredInstead } }) {
+  const row = later?.row ?? mayRepeat ?? enteredInstead;
+  return row !== undefined && rowLink(row, `Open the ${row === enteredInstead ? "entered" : "other"} message`);
 }
 
 /**

@@ -4,6 +4,7 @@ import { bold, count, phrase } from "../text/phrases.js";
 import { MIGRATE } from "./advice.js";
 
 const REORDERED = "Messages that were stored without a key can be delivered out of order.";
+const UNSEEN_RESEND = "Without a deduplication key, an event is processed twice if a resend is still in Pub/Sub.";
 
 /** @type {Record<"retry" | "discard", Record<string, string>>} */
 const BY_REASON = {
@@ -31,10 +32,10 @@ const BY_REASON = {
 /**
  * @param {"retry" | "discard"} action
  * @param {{ state: string, reason?: string }[]} kinds of the affected messages
- * @param {number} [unchecked] how many of them may have a copy that the inbox can't find
+ * @param {Copies | false} [copies] of a retry
  * @returns {Phrase[]}
  */
-export function bulkWarnings(action, kinds, unchecked = 0) {
+export function bulkWarnings(action, kinds, copies) {
   const texts = BY_REASON[action];
   // An open message with the reason IN_WORK is simply being delivered.
   const reasons = new Set(
@@ -43,7 +44,18 @@ export function bulkWarnings(action, kinds, unchecked = 0) {
   const warnings = [...reasons]
     .filter((reason) => Object.hasOwn(texts, reason))
     .map((reason) => [bold(`${reasonLabel(reason)}: `), texts[reason]]);
-  const sentAgain = phrase`The console can't tell whether ${count(unchecked, "message")}
-    ${unchecked === 1 ? "was" : "were"} sent again. Ask the publisher first, or an event may be processed twice.`;
-  return unchecked > 0 ? [sentAgain, ...warnings] : warnings;
+  return copies ? [...unseenCopies(copies), ...warnings] : warnings;
+}
+
+/**
+ * Warns of the copies that the inbox can't find.
+ * @param {Copies} copies
+ * @returns {Phrase[]}
+ */
+function unseenCopies({ unchecked, pendingLater, withoutDeduplicationKey }) {
+  const leftOut = new Set(pendingLater);
+  const unknown = unchecked.filter((id) => !leftOut.has(id)).length;
+  const sentAgain = phrase`The console can't tell whether ${count(unknown, "message")}
+    ${unknown === 1 ? "was" : "were"} sent again. Ask the publisher first, or an event may be processed twice.`;
+  return [unknown > 0 && sentAgain, withoutDeduplicationKey && UNSEEN_RESEND].filter(Boolean);
 }

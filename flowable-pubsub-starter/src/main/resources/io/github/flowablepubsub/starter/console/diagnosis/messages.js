@@ -37,7 +37,15 @@ export function repeatsDelivered({ deliveredCopies }) {
 }
 
 /**
- * Whether a copy of the message can still be delivered.
+ * The messages to compare this one with: a later one with its event and key, or the others of its conflict.
+ * @param {MessageDetails} message
+ */
+export function comparedWith({ diagnosis: { later, copies } }) {
+  return later ? [later] : copies;
+}
+
+/**
+ * Whether a conflicting copy of the message can still be delivered.
  * @param {MessageDetails} message
  */
 export function hasRival({ diagnosis }) {

@@ -5,6 +5,7 @@ import { isUnfinished } from "./messages.js";
 import { describeReceivers } from "./receivers.js";
 
 const MAX_RECEIVERS = 10;
+const TWICE = "If this is the same event, it is processed twice.";
 
 /**
  * For a dialog that retries or edits this message.
@@ -12,7 +13,7 @@ const MAX_RECEIVERS = 10;
  */
 export function retryWarnings(message) {
   const consequence = "If both report the same event, cancel and keep one, or the event may be processed twice.";
-  return [...deliveredWarnings(message), ...rivalWarnings(message, consequence)];
+  return [...copyWarnings(message), ...rivalWarnings(message, consequence)];
 }
 
 /** @param {MessageDetails} message */
@@ -21,12 +22,15 @@ export function discardWarnings(message) {
 }
 
 /**
- * The messages that this one may be a copy of, and that were delivered.
+ * Warns of the delivered messages, or the later pending one, that this one may be a copy of.
  * @param {MessageDetails} message
  */
-export function deliveredWarnings({ deliveredCopies, timelines = [] }) {
+export function copyWarnings({ diagnosis: { later }, deliveredCopies, timelines = [] }) {
+  if (later && isUnfinished(later)) {
+    return [phrase`${rowLink(later.row, `Row ${later.row}`)} is pending. ${TWICE}`];
+  }
   return deliveredCopies.map((row) => [
-    phrase`${rowLink(row, `Row ${row}`)} was delivered. If this is the same event, it is processed twice.`,
+    phrase`${rowLink(row, `Row ${row}`)} was delivered. ${TWICE}`,
     describeReceivers(` Row ${row}`, row, timelines),
   ]);
 }

@@ -6,7 +6,7 @@ import { el } from "../components/dom.js";
 import { badge } from "../components/elements.js";
 import { fill } from "../components/loading.js";
 import { showShortBody } from "../components/message-body.js";
-import { hasRival, isUnfinished } from "../diagnosis/messages.js";
+import { comparedWith, hasRival, isUnfinished } from "../diagnosis/messages.js";
 import { describeReached } from "../diagnosis/receivers.js";
 import { query, rowLink } from "../text/links.js";
 import { time } from "../text/phrases.js";
@@ -16,7 +16,7 @@ import { time } from "../text/phrases.js";
  * @param {MessageDetails} message
  */
 export function showCopies(message) {
-  const { copies } = message.diagnosis;
+  const copies = comparedWith(message);
   const loaded = copies.map((copy) => get("/" + copy.row));
   /** @param {MessageDetails} kept */
   const button = (kept) =>

@@ -12,7 +12,7 @@ import { ago } from "../components/times.js";
 import { advisedAction, otherLink } from "../diagnosis/advice.js";
 import { deadlinesOfMessage } from "../diagnosis/deadlines.js";
 import { missedMessage } from "../diagnosis/message-verdicts.js";
-import { hasRival, isUnfinished, unfinishedMessages } from "../diagnosis/messages.js";
+import { comparedWith, hasRival, isUnfinished, unfinishedMessages } from "../diagnosis/messages.js";
 import { orderOf } from "../diagnosis/order.js";
 import { describeReceivers } from "../diagnosis/receivers.js";
 import { showOrder } from "../order/sections.js";
@@ -76,7 +76,8 @@ function followDelivery(view, shown) {
  */
 function showMessage(message, timeline, order) {
   const other = otherLink(message);
-  const { copies, choices } = message.diagnosis;
+  const { choices } = message.diagnosis;
+  const copies = comparedWith(message);
   const receivers = message.deliveredCopies.map((row) => describeReceivers(`Row ${row}`, row, message.timelines ?? []));
   const compared = copies.length > 0 || choices.length > 0;
   const unfinished = isUnfinished(message);
