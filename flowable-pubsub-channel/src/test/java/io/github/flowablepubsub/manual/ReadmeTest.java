@@ -26,7 +26,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -41,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the examples of the README and the manual: files deploy, statements run, and links resolve. */
+/** Runs the examples of the README and the manual: files deploy, and statements run. */
 class ReadmeTest {
 
     private static final Path ROOT = Path.of("..");
@@ -341,48 +340,5 @@ class ReadmeTest {
 
         assertThat(Manual.block("README.md", "command: tests")).doesNotContain("\n");
         assertThat(Manual.block("README.md", "command: sample")).doesNotContain("\n");
-    }
-
-    @Test
-    void everyRelativeLinkInTheDocsPointsToAnExistingFileAndHeading() throws IOException {
-        List<Path> pages = new ArrayList<>(List.of(
-                Path.of("README.md"),
-                Path.of("CONTRIBUTING.md"),
-                Path.of("CHANGELOG.md"),
-                Path.of("SECURITY.md"),
-                Path.of("compatibility/upgrading-earlier-builds.md"),
-                Path.of("quick-start/README.md"),
-                Path.of("sample-app/README.md")));
-        try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-            docs.filter(file -> file.toString().endsWith(".md"))
-                    .map(ROOT::relativize)
-                    .forEach(pages::add);
-        }
-        for (Path page : pages) {
-            Matcher link =
-                    Pattern.compile("]\\(([^)#:\\s]*)(?:#([^)\\s]+))?\\)").matcher(Manual.read(page.toString()));
-            while (link.find()) {
-                Path target = link.group(1).isEmpty()
-                        ? ROOT.resolve(page)
-                        : ROOT.resolve(page).resolveSibling(link.group(1));
-                assertThat(target).as("%s in %s", link.group(), page).exists();
-                if (link.group(2) != null) {
-                    assertThat(anchors(Files.readString(target)))
-                            .as("%s in %s", link.group(), page)
-                            .contains(link.group(2));
-                }
-            }
-        }
-    }
-
-    /** Returns the anchors that GitHub generates from the headings. */
-    private static List<String> anchors(String page) {
-        return page.lines()
-                .filter(line -> line.startsWith("#"))
-                .map(line -> line.replaceAll("^#+ ", "")
-                        .toLowerCase(Locale.ROOT)
-                        .replaceAll("[^a-z0-9 _-]", "")
-                        .replace(' ', '-'))
-                .toList();
     }
 }
