@@ -33,7 +33,8 @@ enum Release {
     SCHEMA_4_FIRST_WITH_AWAITED_AT("bb9d0587"),
     SCHEMA_4_LAST_WITHOUT_TO_INSTANCE("0c4dcdad"),
     SCHEMA_4_FIRST_WITH_TO_INSTANCE("4e637df7"),
-    LATEST("ecb554b1"),
+    SCHEMA_4_LAST_WITHOUT_TOKEN_CHECK("ecb554b1"),
+    LATEST("cf200a7e"),
     CURRENT("current");
 
     static final Path STORED = Path.of("stored");
