@@ -1,8 +1,6 @@
 package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.store.InstanceLockMapper;
-import io.github.flowablepubsub.store.InstanceLockMapper.LockTimeout;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -25,10 +23,10 @@ final class UnlockedBranches {
     private UnlockedBranches() {}
 
     /**
-     * Locks each such instance of the current command now, and confirms that the scope still has a token. It
-     * writes none of Flowable's rows, so it disturbs no running job.
+     * Tries to lock each such instance of the current command now, and confirms that the scope still has a token, with
+     * or without the lock. It writes none of Flowable's rows, so it disturbs no running job.
      *
-     * @throws FlowableOptimisticLockingException if its other branches have ended meanwhile, or the lock stays busy
+     * @throws FlowableOptimisticLockingException if the scope's other branches have ended meanwhile
      */
     static void check(InstanceLocks locks) {
         List<ExecutionEntity> executions = CommandContextUtil.getEntityCache().findInCache(ExecutionEntity.class);
@@ -36,24 +34,35 @@ final class UnlockedBranches {
                 .filter(UnlockedBranches::hasReachedItsEnd)
                 .map(ExecutionEntity::getParent)
                 .filter(Objects::nonNull)
-                // Flowable itself counts the completed instances of a multi-instance root.
-                .filter(scope -> !scope.isInserted() && !scope.isDeleted() && !scope.isMultiInstanceRoot())
+                .filter(scope -> !scope.isInserted() && !scope.isDeleted())
                 .distinct()
                 .sorted(Comparator.comparing(ExecutionEntity::getProcessInstanceId))
                 .toList();
         for (ExecutionEntity scope : scopes) {
-            locks.missingLockOf(scope.getProcessInstanceId()).ifPresent(root -> requireToken(scope, root, executions));
+            locks.missingLockOf(scope.getProcessInstanceId())
+                    .filter(root -> hasLostStoredBranch(scope, executions))
+                    .ifPresent(root -> requireToken(scope, executions, () -> locks.tryLockLate(root)));
         }
     }
 
-    private static void requireToken(ExecutionEntity scope, String root, List<ExecutionEntity> seen) {
+    /**
+     * No other transaction can count on a branch that began in this command. The stored execution need not be the one
+     * that has reached the end, because Flowable replaces it when the branch enters or leaves a sub-process.
+     */
+    private static boolean hasLostStoredBranch(ExecutionEntity scope, List<ExecutionEntity> seen) {
+        return seen.stream()
+                .anyMatch(
+                        child -> scope.getId().equals(child.getParentId()) && child.isDeleted() && !child.isInserted());
+    }
+
+    private static void requireToken(ExecutionEntity scope, List<ExecutionEntity> seen, Runnable tryLock) {
         List<ExecutionEntity> tokens =
                 seen.stream().filter(execution -> isTokenOf(scope, execution)).toList();
         if (tokens.isEmpty() || tokens.stream().anyMatch(ExecutionEntity::isInserted)) {
             return; // The scope does not depend on a token that another transaction can end.
         }
+        tryLock.run();
         InboxSession session = InboxSession.of(Context.getCommandContext());
-        lock(session, root);
         // Also asks for a token by its id, because this command may have moved all of them here, as a boundary event
         // does.
         Set<String> stored = new HashSet<>(
@@ -78,17 +87,5 @@ final class UnlockedBranches {
                 && !execution.isEventScope()
                 && !(execution.getCurrentFlowElement() instanceof BoundaryEvent event
                         && event.getAttachedToRefId().equals(scope.getActivityId()));
-    }
-
-    /** Waits for the lock, because a rollback would repeat the delivery's steps. The database ends a deadlock. */
-    private static void lock(InboxSession session, String root) {
-        try {
-            boolean unused = session.lockInstance(root, LockTimeout.LONG);
-        } catch (RuntimeException e) {
-            throw InstanceLockMapper.isLockedElsewhere(e)
-                    ? new FlowableOptimisticLockingException(
-                            "This message ends a branch of instance " + root + ", in which another delivery is running")
-                    : e;
-        }
     }
 }

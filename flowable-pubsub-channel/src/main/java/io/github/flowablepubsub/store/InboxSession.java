@@ -144,6 +144,39 @@ public final class InboxSession {
     }
 
     /**
+     * Locks an instance like {@link #lockInstance} without a wait, but leaves the transaction usable if the instance is
+     * locked elsewhere.
+     *
+     * @return whether this transaction has the lock
+     */
+    public boolean lockInstanceIfFree(String instance) {
+        InstanceLockMapper locks = session.getCustomMapper(InstanceLockMapper.class);
+        boolean free = true;
+        locks.setSavepoint();
+        try {
+            locks.tryLock(instance);
+        } catch (RuntimeException failure) {
+            if (!InstanceLockMapper.isLockedElsewhere(failure)) {
+                throw failure;
+            }
+            recoverFrom(failure, locks);
+            free = false;
+        }
+        locks.releaseSavepoint();
+        return free;
+    }
+
+    /** Rethrows the failure if it has ended the whole transaction, as a deadlock does on MySQL. */
+    private static void recoverFrom(RuntimeException failure, InstanceLockMapper locks) {
+        try {
+            locks.rollBackToSavepoint();
+        } catch (RuntimeException savepointGone) {
+            failure.addSuppressed(savepointGone);
+            throw failure;
+        }
+    }
+
+    /**
      * Writes the result of a delivery attempt. Requires the lock of the row's lane. If the row is no longer
      * {@code OPEN}, the next row of its lane becomes due, so that any node finds that row if this worker stops.
      *

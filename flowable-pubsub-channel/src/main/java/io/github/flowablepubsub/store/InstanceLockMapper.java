@@ -47,6 +47,12 @@ public interface InstanceLockMapper {
 
     int lockAfterLongWait(@Param("instance") String instance);
 
+    void setSavepoint();
+
+    void rollBackToSavepoint();
+
+    void releaseSavepoint();
+
     /** Returns whether a lock statement of this mapper has failed because another transaction has a lock. */
     static boolean isLockedElsewhere(Throwable failure) {
         // The SQLStates of a deadlock, PostgreSQL's lock and statement timeouts, and H2's concurrent update and insert.

@@ -62,4 +62,11 @@
 
     <select id="lockAfterLongWait" databaseId="h2" resultType="int" flushCache="true"><include refid="merge"/></select>
 
+    <!-- Statements, because a connection that takes part in a JTA transaction refuses JDBC's savepoint methods. -->
+    <update id="setSavepoint" statementType="STATEMENT">savepoint FLW_PUBSUB_LOCK</update>
+
+    <update id="rollBackToSavepoint" statementType="STATEMENT">rollback to savepoint FLW_PUBSUB_LOCK</update>
+
+    <update id="releaseSavepoint" statementType="STATEMENT">release savepoint FLW_PUBSUB_LOCK</update>
+
 </mapper>

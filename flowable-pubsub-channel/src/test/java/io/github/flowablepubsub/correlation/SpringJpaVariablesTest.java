@@ -12,12 +12,14 @@ import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.lab.OtherNode;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.RuntimeService;
@@ -28,6 +30,7 @@ import org.flowable.spring.SpringProcessEngineConfiguration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,7 +50,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 class SpringJpaVariablesTest {
 
     private final PubSubServer server = PubSubServer.start();
-    private final Database database = TestDatabase.H2.create();
+    private final Database database = TestDatabase.POSTGRES.create();
     private final InboxTable inbox = new InboxTable(database);
     private final HikariDataSource pool = new HikariDataSource();
     private final GenericApplicationContext beans = new GenericApplicationContext();
@@ -150,6 +153,38 @@ class SpringJpaVariablesTest {
             runtime.trigger(token);
         });
 
+        assertThat(database.count("Invoice", "bookings = 1 and id = " + invoices))
+                .isEqualTo(1);
+    }
+
+    /** PostgreSQL fails the lock's statement, and {@code JpaTransactionManager} offers no savepoints of its own. */
+    @Test
+    void aBusyLateLockKeepsTheChangesToAnEntity() {
+        String branches = Models.chainOf("<receiveTask id=\"paid\"/>", Models.service("book", "book"))
+                + Models.userTask("ship")
+                + Models.flow("start", "ship");
+        engine.getRepositoryService()
+                .createDeployment()
+                .addString("branches.bpmn20.xml", Models.definitions("branches", branches))
+                .deploy();
+        String busy = runtime.startProcessInstanceByKey("branches", runtime.getVariables(order))
+                .getId();
+        String token = runtime.createExecutionQuery()
+                .parentId(busy)
+                .activityId("paid")
+                .singleResult()
+                .getId();
+        AtomicInteger calls = new AtomicInteger();
+
+        OtherNode.holdLock(
+                engine,
+                busy,
+                () -> run("withoutInstance", () -> {
+                    calls.incrementAndGet();
+                    runtime.trigger(token);
+                }));
+
+        assertThat(calls).hasValue(1);
         assertThat(database.count("Invoice", "bookings = 1 and id = " + invoices))
                 .isEqualTo(1);
     }

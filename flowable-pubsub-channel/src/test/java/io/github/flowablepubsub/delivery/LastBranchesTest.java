@@ -43,6 +43,7 @@ class LastBranchesTest {
 
     private final CommitBarrier barrier = new CommitBarrier();
     private final Attempts attempts = new Attempts();
+    private final TokenQueryBarrier tokenQuery = new TokenQueryBarrier();
     private Lab lab;
     private Node second;
 
@@ -79,6 +80,8 @@ class LastBranchesTest {
         lab.node.deployProcess(Models.definitions("withTimer", Models.chainOf(subProcess, invoice) + timer));
         lab.node.deployProcess(Models.chain("other", Models.catchEvent("c", "c"), Models.service("step", "triggerB")));
         second = lab.anotherNode();
+        tokenQuery.watch(lab.node);
+        tokenQuery.watch(second);
     }
 
     private static String branches() {
@@ -112,6 +115,7 @@ class LastBranchesTest {
     @AfterEach
     void deleteInstances() {
         barrier.open();
+        tokenQuery.open();
         RuntimeService runtime = lab.node.engine.getRuntimeService();
         runtime.createProcessInstanceQuery()
                 .excludeSubprocesses(true)
@@ -149,6 +153,78 @@ class LastBranchesTest {
             return lab.publish("event", Bpmn.body("c", "other", ""));
         };
         assertGoesOn("event", throughAnotherInstance, 3);
+    }
+
+    @Test
+    void anOperatorsDeliveryToAnotherInstanceIsRepeatedIfTheLastBranchHasEndedMeanwhile() {
+        String instance = lab.startOrder("caller", "4711");
+        lab.startOrder("other", "other");
+        barrier.close();
+        String a = lab.publish("event", Bpmn.body("a", "a", ""));
+        Lab.eventually("the first branch to end", () -> barrier.arrivals() == 1);
+        tokenQuery.close();
+        String c = lab.publish(OPERATOR, Bpmn.body("c", "other", ""));
+        var operator = CompletableFuture.supplyAsync(() -> deliverOnSecondNode(c, "c"));
+        Lab.eventually("the second branch to end", () -> barrier.arrivals() == 2 || tokenQuery.isReached());
+
+        barrier.open();
+        lab.inbox.messageInState(a, "DONE");
+        tokenQuery.open();
+
+        assertThat(operator).succeedsWithin(Duration.ofMinutes(1)).isInstanceOf(RepairResult.Done.class);
+        assertThat(barrier.calls()).isEqualTo(3);
+        assertThat(lab.tasks(instance)).isEqualTo(1);
+    }
+
+    @Test
+    void aWaitingEventSubProcessIsNoToken() {
+        assertGoesOnWith("<subProcess id='onC' triggeredByEvent='true'><startEvent id='c'>"
+                + Models.eventOf("c").replace("${auftragId}", "c") + "</startEvent></subProcess>");
+    }
+
+    /** The branch ends in a new execution, and leaves a new event scope behind for its compensation. */
+    @Test
+    void aCompletedSubProcessThatCanBeCompensatedIsNoToken() {
+        assertGoesOnWith(
+                """
+                <subProcess id="booking">
+                  <startEvent id="beginBooking"/>
+                  <sequenceFlow sourceRef="beginBooking" targetRef="book"/>
+                  <serviceTask id="book" flowable:expression="${true}"/>
+                  <sequenceFlow sourceRef="book" targetRef="booked"/>
+                  <endEvent id="booked"/>
+                  <boundaryEvent id="undo" attachedToRef="book"><compensateEventDefinition/></boundaryEvent>
+                  <serviceTask id="refund" isForCompensation="true" flowable:expression="${true}"/>
+                  <association id="undoing" sourceRef="undo" targetRef="refund" associationDirection="One"/>
+                </subProcess>
+                <endEvent id="bEnd"/>
+                """
+                        + Bpmn.path("bStep", "booking", "bEnd"));
+    }
+
+    private void assertGoesOnWith(String moreElements) {
+        lab.node.deployProcess(Models.definitions("extended", branches() + moreElements));
+        lab.node.deployProcess(Models.chain(
+                "extendedCaller",
+                "<callActivity id=\"call\" calledElement='extended' flowable:inheritVariables='true'/>",
+                Models.userTask("invoice")));
+
+        assertGoesOn("extendedCaller", "event", () -> lab.publish("withoutInstance", Bpmn.body("b", "b", "")), 3);
+    }
+
+    @Test
+    void anUnlockedMessageIsDeliveredIfTheOnlyTokenLeftIsNew() {
+        String elements = "<startEvent id='begin'/><parallelGateway id='fork'/><endEvent id='end'/>"
+                + Bpmn.receive("b", "b")
+                + Models.userTask("pack")
+                + Bpmn.path("begin", "b", "fork", "end")
+                + Bpmn.path("fork", "pack");
+        lab.node.deployProcess(Models.definitions("forking", elements));
+        String instance = lab.startOrder("forking", "4711");
+
+        lab.inbox.messageInState(lab.publish("withoutInstance", Bpmn.body("b", "b", "")), "DONE");
+
+        assertThat(lab.tasks(instance)).isEqualTo(1);
     }
 
     /** Flowable moves the event's token to the scope, which the database does not show yet. */
@@ -205,36 +281,33 @@ class LastBranchesTest {
         String instance = lab.startOrder(process, "4711");
         barrier.close();
         String a = lab.publish(firstChannel, Bpmn.body("a", "a", ""));
-        var operator =
-                CompletableFuture.runAsync(firstChannel.equals(OPERATOR) ? () -> deliverOnSecondNode(a) : () -> {});
+        var operator = CompletableFuture.runAsync(
+                firstChannel.equals(OPERATOR)
+                        ? () -> assertThat(deliverOnSecondNode(a, "a")).isInstanceOf(RepairResult.Done.class)
+                        : () -> {});
         Lab.eventually("the first branch to end", () -> barrier.arrivals() == 1);
+        tokenQuery.close();
         String b = secondMessage.get();
         Lab.eventually(
-                "the second to end, to be postponed, or to wait for the lock",
-                () -> barrier.arrivals() == 2 || attempts.steppedAside.count(b) >= 3 || waitsForLock());
+                "the second to end, to be postponed, or to ask for a token",
+                () -> barrier.arrivals() == 2 || attempts.steppedAside.count(b) >= 3 || tokenQuery.isReached());
 
         barrier.open();
 
         assertThat(operator).succeedsWithin(Duration.ofMinutes(1));
         lab.inbox.messageInState(a, "DONE");
+        tokenQuery.open();
         lab.inbox.messageInState(b, "DONE");
         assertThat(lab.tasks(instance)).as(process).isEqualTo(1);
         assertThat(barrier.calls()).as(process).isEqualTo(steps);
     }
 
-    /** Only a delivery that has already run its step waits for 45 seconds. */
-    private boolean waitsForLock() {
-        String waiting = "datname = current_database() and wait_event_type = 'Lock' and query like '%45s%'";
-        return lab.database.count("pg_stat_activity", waiting) > 0;
-    }
-
-    private void deliverOnSecondNode(String message) {
+    private RepairResult deliverOnSecondNode(String message, String activity) {
         long row = lab.inbox.messageInState(message, "PARKED").id();
         PubSubInboxService inbox = second.pubsub.inbox();
         String token = lab.database
-                .strings("select ID_ from ACT_RU_EXECUTION where ACT_ID_ = 'a'")
+                .strings("select ID_ from ACT_RU_EXECUTION where ACT_ID_ = '" + activity + "'")
                 .get(0);
-        assertThat(inbox.deliver(inbox.get(row).orElseThrow().seen(), token, "erika"))
-                .isInstanceOf(RepairResult.Done.class);
+        return inbox.deliver(inbox.get(row).orElseThrow().seen(), token, "erika");
     }
 }

@@ -42,16 +42,20 @@ final class BranchRace {
     void play() {
         cluster.withChannel(channel, "{}", EVENT, dice.node(), () -> {
             race();
-            int stuck = ORDERS - shipped().size();
-            assertReported(stuck);
-
-            EmptyScopeRepair.find(cluster.database)
-                    .forEach(scope -> EmptyScopeRepair.repair(
-                            cluster.node(dice.node()).engine.getManagementService(), scope));
-
-            assertThat(shipped()).hasSize(ORDERS).doesNotHaveDuplicates();
-            assertReported(0);
+            assertShippedOrReported(cluster, dice, ORDERS);
         });
+    }
+
+    /** Checks that exactly the orders whose callers have not gone on are reported, and repairs them. */
+    static void assertShippedOrReported(Cluster cluster, Dice dice, int orders) {
+        assertReported(cluster, orders - shipped(cluster).size());
+
+        EmptyScopeRepair.find(cluster.database)
+                .forEach(scope ->
+                        EmptyScopeRepair.repair(cluster.node(dice.node()).engine.getManagementService(), scope));
+
+        assertThat(shipped(cluster)).hasSize(orders).doesNotHaveDuplicates();
+        assertReported(cluster, 0);
     }
 
     /** The messages are buffered first, so that each is delivered just as its order's job runs. */
@@ -71,11 +75,11 @@ final class BranchRace {
                         && cluster.database.count("ACT_RU_EXECUTION", "ACT_ID_ = 'book'") == 0);
     }
 
-    private List<String> shipped() {
+    private static List<String> shipped(Cluster cluster) {
         return cluster.database.strings("select PROC_INST_ID_ from ACT_RU_TASK");
     }
 
-    private void assertReported(long stuck) {
+    private static void assertReported(Cluster cluster, long stuck) {
         assertThat(cluster.nodes())
                 .extracting(node -> RuntimeInternals.countWithoutToken(node.pubsub))
                 .containsOnly(stuck);

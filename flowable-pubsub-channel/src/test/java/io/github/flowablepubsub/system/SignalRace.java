@@ -1,9 +1,8 @@
 package io.github.flowablepubsub.system;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.lab.OtherNode;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -11,7 +10,9 @@ import org.flowable.engine.RuntimeService;
 
 /**
  * Lets two messages end the last two branches of each order, which have no join. One of them goes to another instance,
- * which signals the order without holding its lock. Checks that every order's caller goes on.
+ * which signals the order without holding its lock. One order stays locked meanwhile, and must hold up no signal.
+ * Checks that every order's caller goes on, or that the order is reported: on a busy machine, a delivery can outlast
+ * the signal's short wait for the lock.
  */
 final class SignalRace {
     private static final String EVENT = "besideSignal";
@@ -47,23 +48,36 @@ final class SignalRace {
     void play() {
         cluster.withChannel(channel, "{}", EVENT, dice.node(), () -> {
             List<String> orders = Stream.generate(dice::newKey).limit(ORDERS).toList();
-            orders.forEach(this::start);
+            List<String> callers = orders.stream().map(this::start).toList();
 
-            orders.stream()
-                    .flatMap(order -> Stream.of(order, order + SENDER))
-                    .forEach(key -> cluster.server.publish(
-                            channel, "{\"auftragId\": \"" + key + "\"}", Map.of(Message.NAME, key)));
-            Cluster.await("all messages to be delivered").until(() -> cluster.database.rows("DONE") == 2 * ORDERS);
+            OtherNode.holdLock(cluster.node(dice.node()).engine, callers.get(0), () -> {
+                publish(orders.get(0) + SENDER);
+                orders.stream()
+                        .skip(1)
+                        .flatMap(order -> Stream.of(order, order + SENDER))
+                        .forEach(this::publish);
+                awaitDelivered(2 * ORDERS - 1);
+            });
+            publish(orders.get(0));
+            awaitDelivered(2 * ORDERS);
 
-            assertThat(cluster.database.strings("select PROC_INST_ID_ from ACT_RU_TASK"))
-                    .hasSize(ORDERS)
-                    .doesNotHaveDuplicates();
+            BranchRace.assertShippedOrReported(cluster, dice, ORDERS);
         });
     }
 
-    private void start(String order) {
+    private void publish(String key) {
+        cluster.server.publish(channel, "{\"auftragId\": \"" + key + "\"}", Map.of(Message.NAME, key));
+    }
+
+    private void awaitDelivered(int messages) {
+        Cluster.await(messages + " deliveries").until(() -> cluster.database.rows("DONE") == messages);
+    }
+
+    /** Returns the order's caller, whose lock covers the order. */
+    private String start(String order) {
         RuntimeService runtime = cluster.node(dice.node()).engine.getRuntimeService();
-        runtime.startProcessInstanceByKey("signalCaller", Map.of("auftragId", order, "order", order));
         runtime.startProcessInstanceByKey("signalling", Map.of("auftragId", order + SENDER, "order", order));
+        return runtime.startProcessInstanceByKey("signalCaller", Map.of("auftragId", order, "order", order))
+                .getId();
     }
 }
