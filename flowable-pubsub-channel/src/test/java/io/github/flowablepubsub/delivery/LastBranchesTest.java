@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.flowablepubsub.channel.Delivery;
 import io.github.flowablepubsub.channel.ReceiverLookup;
 import io.github.flowablepubsub.lab.CommitBarrier;
+import io.github.flowablepubsub.lab.Instances;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
@@ -116,11 +117,7 @@ class LastBranchesTest {
     void deleteInstances() {
         barrier.open();
         tokenQuery.open();
-        RuntimeService runtime = lab.node.engine.getRuntimeService();
-        runtime.createProcessInstanceQuery()
-                .excludeSubprocesses(true)
-                .list()
-                .forEach(instance -> runtime.deleteProcessInstance(instance.getId(), "test"));
+        Instances.deleteAll(lab.node.engine);
     }
 
     @AfterAll
