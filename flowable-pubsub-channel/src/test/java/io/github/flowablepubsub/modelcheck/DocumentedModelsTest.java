@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.lab.Manual;
+import io.github.flowablepubsub.lab.Recipes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,11 @@ class DocumentedModelsTest {
         try (Stream<Path> files = Files.walk(Path.of("..", folder))) {
             for (Path file : files.toList()) {
                 if (file.toString().endsWith(".md")) {
-                    models.addAll(Manual.codeIn(Files.readString(file), "xml"));
+                    // A quote may be incomplete, and its file is checked instead.
+                    Manual.blocksIn(Files.readString(file)).stream()
+                            .filter(block -> block.language().equals("xml")
+                                    && !block.marker().startsWith("part of: "))
+                            .forEach(block -> models.add(block.text()));
                 } else if (file.toString().matches(".*\\.bpmn(20\\.xml)?")) {
                     models.add(Files.readString(file));
                 }
@@ -40,20 +45,16 @@ class DocumentedModelsTest {
 
     @Test
     void theParcelsRecipeNeedsItsDataObject() {
-        String model =
-                recipe("file: parcels.bpmn").replace("</subProcess>", recipe("xml: book-parcel") + "</subProcess>");
+        String model = Recipes.read("parcels/parcels.bpmn");
         assertThat(shared(model)).isEmpty();
         assertThat(shared(model.replaceAll("<dataObject.*", ""))).containsExactly("amount");
     }
 
     @Test
     void theNonInterruptingRecipeNeedsItsListeners() {
-        String model = recipe("file: localVariables.bpmn").replaceAll("<flowable:executionListener.*", "");
+        String model =
+                Recipes.read("non-interrupting-event/payments.bpmn").replaceAll("<flowable:executionListener.*", "");
         assertThat(shared(model)).containsExactly("reference", "amount");
-    }
-
-    private static String recipe(String marker) {
-        return Manual.block("docs/recipes.md", marker);
     }
 
     private static List<String> shared(String xml) {

@@ -1,20 +1,22 @@
 package io.github.flowablepubsub.starter.manual;
 
 import static io.github.flowablepubsub.lab.Models.flow;
-import static io.github.flowablepubsub.starter.manual.WaitingRecipe.recipe;
-import static io.github.flowablepubsub.starter.manual.WaitingRecipe.startAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Recipes;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.flowable.bpmn.model.EndEvent;
+import org.flowable.bpmn.model.SequenceFlow;
+import org.flowable.bpmn.model.ThrowEvent;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -59,12 +61,10 @@ class BranchesWithoutJoinTest {
     void deploy() {
         lab.server.createTopic("payments");
         lab.server.createSubscription("payments-sub", "payments");
-        for (String file : List.of("paymentReceived.event", "orderCancelled.event", "payments.channel")) {
-            lab.node.deployEvents(Map.of(file, Manual.block("docs/recipes.md", "file: " + file)));
-        }
+        lab.node.deployEvents(Recipes.eventsAndChannels("non-interrupting-event"));
         lab.node.deployProcess(Models.chain(
                 "caller",
-                "<callActivity id=\"call\" calledElement=\"order\" flowable:inheritVariables=\"true\"/>",
+                "<callActivity id=\"call\" calledElement=\"payments\" flowable:inheritVariables=\"true\"/>",
                 Models.userTask("afterwards")));
     }
 
@@ -86,16 +86,44 @@ class BranchesWithoutJoinTest {
     }
 
     @Test
-    void withSynchronousEndEventsTheRecipeNeverEnds() {
-        String model = nonInterrupting().replaceAll("(<endEvent.*) flowable:async=\"true\"", "$1");
+    void withSynchronousThrowingEventsTheRecipeNeverEnds() {
+        String model = withSynchronousThrowingEvents();
 
         assertThat(callerContinuesAfter(model)).isFalse();
         assertThat(billing.booked()).containsExactly(30L);
     }
 
     @Test
+    void asynchronousEndEventsCanReplaceTheThrowingEvents() {
+        String model = Recipes.changed(withSynchronousThrowingEvents(), "<endEvent", "$0 flowable:async='true'");
+
+        assertThat(callerContinuesAfter(model)).isTrue();
+        assertThat(billing.booked()).containsExactly(30L);
+    }
+
+    /** The races above cover only two of the three branches. */
+    @Test
+    void eachBranchOfTheRecipeEndsInAnExclusiveJob() {
+        lab.node.deployProcess(WaitingRecipe.NON_INTERRUPTING.file());
+        var repository = lab.node.engine.getRepositoryService();
+        String definition = repository
+                .createProcessDefinitionQuery()
+                .processDefinitionKey("payments")
+                .latestVersion()
+                .singleResult()
+                .getId();
+
+        assertThat(repository.getBpmnModel(definition).getMainProcess().findFlowElementsOfType(EndEvent.class))
+                .flatMap(EndEvent::getIncomingFlows)
+                .map(SequenceFlow::getSourceFlowElement)
+                .hasSize(3)
+                .allMatch(last -> last instanceof ThrowEvent event && event.isAsynchronous() && event.isExclusive());
+    }
+
+    @Test
     void aForkWithAnAsynchronousEndEventEnds() {
-        assertThat(callerContinuesAfter(forkTo("end") + Manual.block("docs/modelling.md", "xml: async-end")))
+        assertThat(callerContinuesAfter(
+                        Recipes.with(forkTo("end"), Manual.block("docs/modelling.md", "xml: async-end"))))
                 .isTrue();
         assertThat(billing.booked()).containsExactly(30L);
     }
@@ -104,23 +132,26 @@ class BranchesWithoutJoinTest {
     void aForkWithAJoinEnds() {
         String join = "<parallelGateway id='join'/>";
 
-        assertThat(callerContinuesAfter(forkTo("join") + join + flow("join", "end") + "<endEvent id='end'/>"))
+        assertThat(callerContinuesAfter(
+                        Recipes.with(forkTo("join"), join + flow("join", "end") + "<endEvent id='end'/>")))
                 .isTrue();
         assertThat(billing.booked()).containsExactly(30L);
     }
 
     private static String nonInterrupting() {
-        return startAt("fulfil")
-                + Models.userTask("fulfil")
-                + recipe("localVariables")
-                + recipe("cancel")
-                        .replace("awaitPayment", "fulfil")
-                        .replace("targetRef=\"cancelled\"", "targetRef=\"meet\"")
-                + flow("meet", "cancelled");
+        return Recipes.with(
+                Recipes.changed(
+                        WaitingRecipe.NON_INTERRUPTING.file(), "targetRef=\"endCancellation\"", "targetRef='meet'"),
+                flow("meet", "endCancellation"));
+    }
+
+    private static String withSynchronousThrowingEvents() {
+        return Recipes.changed(nonInterrupting(), "(<intermediateThrowEvent.*) flowable:async=\"true\"", "$1");
     }
 
     private static String forkTo(String last) {
-        return """
+        String elements =
+                """
                 <startEvent id="start"/>
                 <sequenceFlow sourceRef="start" targetRef="fork"/>
                 <parallelGateway id="fork"/>
@@ -142,13 +173,14 @@ class BranchesWithoutJoinTest {
                 </extensionElements></receiveTask>
                 <sequenceFlow sourceRef="cancellation" targetRef="meet"/>
                 <sequenceFlow sourceRef="meet" targetRef="%1$s"/>"""
-                .formatted(last);
+                        .formatted(last);
+        return Models.definitions("payments", elements);
     }
 
     /** Pays and cancels an order. The model must lead the cancellation through {@code meet}, which is added here. */
     private boolean callerContinuesAfter(String model) {
-        lab.node.deployProcess(Models.definitions(
-                "order", model + "<serviceTask id='meet' flowable:expression='${billing.awaitOtherBranch()}'/>"));
+        lab.node.deployProcess(
+                Recipes.with(model, "<serviceTask id='meet' flowable:expression='${billing.awaitOtherBranch()}'/>"));
         String orderId = UUID.randomUUID().toString();
         String caller = lab.startProcess("caller", Map.of("orderId", orderId));
 

@@ -6,13 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.lab.InboxTable;
-import io.github.flowablepubsub.lab.Manual;
-import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.lab.Recipes;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Runs the recipe for a payment deadline of {@code docs/recipes.md} with Flowable's job executor.
+ * Runs the files of {@code docs/recipes/deadline} with Flowable's job executor.
  * {@code -Ddeadline.orders} sets how many orders meet their timers.
  */
 @Tag("extended")
@@ -57,14 +55,11 @@ class DeadlineRecipeTest {
     }
 
     @BeforeAll
-    void deployRecipe() throws IOException {
+    void deployRecipe() {
         server.createTopic("payments");
         server.createSubscription("payments-sub", "payments");
-        node.deployEvents(Map.of(
-                "paymentReceived.event", snippet("paymentReceived.event"),
-                "payments.channel", snippet("payments.channel")));
-        String start = "<startEvent id=\"start\"/>" + Models.flow("start", "awaitPayment");
-        node.deployProcess(Models.definitions("order", start + snippet("deadline.bpmn")));
+        node.deployEvents(Recipes.eventsAndChannels("deadline"));
+        node.deployProcess(WaitingRecipe.DEADLINE.file());
         assertThat(node.pubsub.inbox().checkModels()).isEmpty();
     }
 
@@ -178,8 +173,9 @@ class DeadlineRecipeTest {
     private List<String> startOrders(String prefix, int count) {
         List<String> orders =
                 IntStream.rangeClosed(1, count).mapToObj(i -> prefix + i).toList();
-        orders.forEach(order ->
-                node.engine.getRuntimeService().startProcessInstanceByKey("order", order, Map.of("orderId", order)));
+        orders.forEach(order -> node.engine
+                .getRuntimeService()
+                .startProcessInstanceByKey("paymentDeadline", order, Map.of("orderId", order)));
         return orders;
     }
 
@@ -210,9 +206,5 @@ class DeadlineRecipeTest {
                 .pollInterval(Duration.ofMillis(2))
                 .atMost(Duration.ofMinutes(1))
                 .until(condition);
-    }
-
-    private static String snippet(String file) throws IOException {
-        return Manual.block("docs/recipes.md", "file: " + file);
     }
 }

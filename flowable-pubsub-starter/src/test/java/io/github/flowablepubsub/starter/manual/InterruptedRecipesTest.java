@@ -2,6 +2,7 @@ package io.github.flowablepubsub.starter.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,9 @@ class InterruptedRecipesTest {
         /** Has run all jobs when the instance is interrupted, and again before its remaining messages arrive. */
         IDLE,
         /** Leaves the jobs pending. */
-        HELD
+        HELD,
+        /** Has dead-lettered the jobs. An operator retries them after all messages have arrived. */
+        DEAD_LETTERED
     }
 
     private static RecipeLab order;
@@ -43,19 +46,30 @@ class InterruptedRecipesTest {
     }
 
     static Stream<Arguments> allCells() {
-        return Stream.of(WaitingRecipe.values())
-                .flatMap(recipe -> Stream.of(Executor.values()).map(executor -> Arguments.of(recipe, executor)));
+        return Stream.of(WaitingRecipe.values()).flatMap(recipe -> Stream.of(Executor.IDLE, Executor.HELD)
+                .map(executor -> Arguments.of(recipe, executor)));
     }
 
     @ParameterizedTest
     @EnumSource
     void theModelCheckHasNoObjection(WaitingRecipe recipe) {
-        order.start(recipe.model());
+        order.start(recipe, recipe.model());
 
         assertThat(RecipeLab.errorsAndHints(order.lab)).isEmpty();
     }
 
-    /** The four cells that are missing here are limits, and have the next three tests. */
+    @ParameterizedTest
+    @EnumSource
+    void theUnchangedFileRunsToItsEnd(WaitingRecipe recipe) {
+        order.start(recipe, recipe.file());
+
+        recipe.firstHalf(order);
+        finish(recipe, Executor.IDLE);
+
+        assertCompleted(recipe.bookings, recipe.events);
+    }
+
+    /** The next three tests have the cells in which a migration does change something. */
     @ParameterizedTest
     @CsvSource(
             textBlock =
@@ -67,16 +81,26 @@ class InterruptedRecipesTest {
                     GATEWAY,          HELD, 0
                     DEADLINE,         IDLE, 2
                     DEADLINE,         HELD, 0
+                    UNBOOKED_PARCELS, IDLE, 1
+                    UNBOOKED_PARCELS, HELD, 1
                     PARCELS,          IDLE, 1
                     PARCELS,          HELD, 1
-                    BOOKED_PARCELS,   IDLE, 1
-                    BOOKED_PARCELS,   HELD, 1
                     LATEST_UPDATE,    IDLE, 1
                     LATEST_UPDATE,    HELD, 0
                     SEQUENCE,         IDLE, 1
                     SEQUENCE,         HELD, 0
-                    REQUEST,          IDLE, 2
+                    REFUND,           IDLE, 1
+                    REFUND,           HELD, 0
+                    PARALLEL,         IDLE, 1
+                    REQUEST,          IDLE, 1
                     REQUEST,          HELD, 0
+                    REPEATED_REQUEST, IDLE, 2
+                    REPEATED_REQUEST, HELD, 0
+                    NUMBERED_REQUEST, IDLE, 2
+                    NUMBERED_REQUEST, HELD, 0
+                    INSTALMENTS,      DEAD_LETTERED, 0
+                    PARCELS,          DEAD_LETTERED, 1
+                    REQUEST,          DEAD_LETTERED, 0
                     """)
     void aMigrationChangesNothing(WaitingRecipe recipe, Executor executor, int timers) {
         stopHalfWay(recipe, executor);
@@ -137,18 +161,30 @@ class InterruptedRecipesTest {
                     GATEWAY,          HELD, a=30 b=20, ''
                     DEADLINE,         IDLE, '',        ''
                     DEADLINE,         HELD, '',        ''
-                    PARCELS,          IDLE, '',        ''
-                    PARCELS,          HELD, '',        ''
-                    BOOKED_PARCELS,   IDLE, a=30 b=20, ''
+                    UNBOOKED_PARCELS, IDLE, '',        ''
+                    UNBOOKED_PARCELS, HELD, '',        ''
+                    PARCELS,          IDLE, a=30 b=20, ''
+                    PARCELS,          HELD, a=30 b=20, ''
                     LATEST_UPDATE,    IDLE, u=2,       ''
                     LATEST_UPDATE,    HELD, u=2,       ''
                     SEQUENCE,         IDLE, u=1,       ''
                     SEQUENCE,         HELD, u=1,       ''
-                    REQUEST,          IDLE, '',        request:1
-                    REQUEST,          HELD, '',        request:1
+                    PARALLEL,         IDLE, '',        ''
+                    REQUEST,          IDLE, '',        invoiceRequested
+                    REQUEST,          HELD, '',        invoiceRequested
+                    REPEATED_REQUEST, IDLE, '',        invoiceRequested
+                    REPEATED_REQUEST, HELD, '',        invoiceRequested
+                    NUMBERED_REQUEST, IDLE, '',        request:1&quantity:5
+                    NUMBERED_REQUEST, HELD, '',        request:1&quantity:5
                     SEND_AND_RECEIVE, IDLE, '',        request:1
-                    # Limits: these two cancellations interrupt an activity that has a job.
-                    BOOKED_PARCELS,   HELD, '',        ''
+                    INSTALMENTS,      DEAD_LETTERED, a=30 b=20, ''
+                    NON_INTERRUPTING, DEAD_LETTERED, a=30 b=20, ''
+                    GATEWAY,          DEAD_LETTERED, a=30 b=20, ''
+                    PARCELS,          DEAD_LETTERED, a=30 b=20, ''
+                    LATEST_UPDATE,    DEAD_LETTERED, u=2,       ''
+                    SEQUENCE,         DEAD_LETTERED, u=1,       ''
+                    REQUEST,          DEAD_LETTERED, '',        invoiceRequested
+                    # A limit: this cancellation interrupts an activity that has a job.
                     SEND_AND_RECEIVE, HELD, '',        ''
                     """)
     void aCancellationEndsTheOrderAfterItsEarlierWork(
@@ -157,9 +193,65 @@ class InterruptedRecipesTest {
 
         recipe.cancel(order);
         order.runJobs();
+        order.retryDeadLetteredJobs();
 
         assertThat(order.hasReached("cancelled")).isTrue();
         assertCompleted(bookings, events);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aPaidOrderIsRefundedAfterItsBooking(Executor executor) {
+        stopHalfWay(WaitingRecipe.REFUND, executor);
+
+        order.cancelOrder();
+        order.runJobs();
+        order.retryDeadLetteredJobs();
+
+        assertThat(order.booked()).startsWith("a=30");
+        assertCompleted("a=30 refund:a=30", "");
+    }
+
+    @Test
+    void anUnpaidOrderIsCancelledWithoutARefund() {
+        order.start(WaitingRecipe.REFUND, WaitingRecipe.REFUND.file());
+
+        order.cancelOrder();
+
+        assertCompleted("", "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true"})
+    void aCancellationOfMigratedParallelBranchesPassesTheJoin(boolean packed, boolean paid) {
+        order.start(WaitingRecipe.PARALLEL, WaitingRecipe.PARALLEL.file());
+        if (packed) {
+            order.completeUserTasks();
+        }
+        if (paid) {
+            order.pay("a", 30);
+        }
+        order.migrate();
+
+        order.cancelOrder();
+        order.runJobs();
+
+        assertThat(order.hasReached("cancelled")).isTrue();
+        assertCompleted("", "");
+    }
+
+    @Test
+    void aCancellationAfterTheJoinLeavesADeadLetteredInvoiceAlone() {
+        order.start(WaitingRecipe.PARALLEL, WaitingRecipe.PARALLEL.file());
+        order.completeUserTasks();
+        order.pay("a", 30);
+        order.deadLetterJobs();
+
+        order.cancelOrder();
+        order.retryDeadLetteredJobs();
+
+        assertEnded("invoice", "");
+        assertThat(order.undelivered()).isOne();
     }
 
     @ParameterizedTest
@@ -199,7 +291,7 @@ class InterruptedRecipesTest {
 
     @Test
     void aShipmentCanStillBeCancelledAfterAMigrationAndAReminder() {
-        stopHalfWay(WaitingRecipe.BOOKED_PARCELS, Executor.IDLE);
+        stopHalfWay(WaitingRecipe.PARCELS, Executor.IDLE);
         order.migrate();
         order.fireTimer("remind");
         order.runJobs();
@@ -211,21 +303,73 @@ class InterruptedRecipesTest {
     }
 
     @Test
-    void aMigratedRequestIsRepeatedByItsTimerUnderTheNextNumber() {
-        stopHalfWay(WaitingRecipe.REQUEST, Executor.IDLE);
+    void aMigratedRequestIsRepeatedUnderTheNextNumber_andALateReplyMatchesNothing() {
+        stopHalfWay(WaitingRecipe.NUMBERED_REQUEST, Executor.IDLE);
         order.migrate();
 
         order.fireTimer("noReply");
+        order.completeUserTasks();
         order.runJobs();
+        order.replyWithQuote(1, 100);
+        order.replyWithQuote(2, 90);
 
-        assertThatOnlyTheSecondReplyMatches("request:1 request:2");
+        assertEnded("", "request:1&quantity:5 request:2&quantity:5");
+        assertThat(order.variable("price")).isEqualTo(90L);
+        assertThat(order.undelivered()).isOne();
+    }
+
+    @Test
+    void aRequestToASilentPartnerBecomesOverdue_andStillTakesItsReply() {
+        order.start(WaitingRecipe.REQUEST, WaitingRecipe.REQUEST.file());
+        order.runJobs();
+        assertThat(order.isOverdue()).isFalse();
+
+        order.ageWaits(Duration.ofHours(25));
+
+        assertThat(order.isOverdue()).isTrue();
+        order.replyWithInvoice();
+        assertCompleted("", "invoiceRequested");
+        assertThat(order.variable("invoiceNumber")).isEqualTo("I-1");
+    }
+
+    @Test
+    void aTimerThatRenewsAWaitRestartsExpectWithin_soOnlyTheLastWaitBecomesOverdue() {
+        order.start(WaitingRecipe.REPEATED_REQUEST, WaitingRecipe.REPEATED_REQUEST.file());
+        order.runJobs();
+        for (int request = 1; request <= 2; request++) {
+            order.ageWaits(Duration.ofHours(20));
+            assertThat(order.isOverdue()).isFalse();
+            order.fireTimer("noReply");
+            order.runJobs();
+        }
+        assertThat(order.timers()).isEmpty();
+
+        order.ageWaits(Duration.ofHours(25));
+
+        assertThat(order.isOverdue()).isTrue();
+        order.replyWithInvoice();
+        assertCompleted("", "invoiceRequested invoiceRequested invoiceRequested");
+    }
+
+    @Test
+    void aSlowPartnersFirstReplyAnswersARepeatedRequest_andItsSecondIsDropped() {
+        order.start(WaitingRecipe.REPEATED_REQUEST, WaitingRecipe.REPEATED_REQUEST.file());
+        order.runJobs();
+        order.fireTimer("noReply");
+
+        order.replyWithInvoice();
+        order.runJobs();
+        assertCompleted("", "invoiceRequested invoiceRequested");
+        assertThat(order.repeatIsDropped()).isTrue();
     }
 
     private static void stopHalfWay(WaitingRecipe recipe, Executor executor) {
-        order.start(recipe.model());
+        order.start(recipe, recipe.model());
         recipe.firstHalf(order);
-        if (executor == Executor.IDLE) {
-            order.runJobs();
+        switch (executor) {
+            case IDLE -> order.runJobs();
+            case DEAD_LETTERED -> order.deadLetterJobs();
+            case HELD -> {}
         }
     }
 
@@ -240,6 +384,8 @@ class InterruptedRecipesTest {
     private static void runToEnd() {
         order.completeUserTasks();
         order.runJobs();
+        order.retryDeadLetteredJobs();
+        order.completeUserTasks(); // A job may have led to one.
     }
 
     private static void assertThatMigrationRestartsTheReminder() {

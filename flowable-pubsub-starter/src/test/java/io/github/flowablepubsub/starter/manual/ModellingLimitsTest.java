@@ -1,8 +1,7 @@
 package io.github.flowablepubsub.starter.manual;
 
 import static io.github.flowablepubsub.lab.Models.flow;
-import static io.github.flowablepubsub.starter.manual.WaitingRecipe.parcels;
-import static io.github.flowablepubsub.starter.manual.WaitingRecipe.recipe;
+import static io.github.flowablepubsub.starter.manual.WaitingRecipe.cancellation;
 import static io.github.flowablepubsub.starter.manual.WaitingRecipe.reminder;
 import static io.github.flowablepubsub.starter.manual.WaitingRecipe.send;
 import static io.github.flowablepubsub.starter.manual.WaitingRecipe.startAt;
@@ -11,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Recipes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -25,11 +25,11 @@ class ModellingLimitsTest {
     private static final String CANCELLING_SUB_PROCESS =
             """
             <subProcess id="cancellation" triggeredByEvent="true">
-              <startEvent id="cancelled" isInterrupting="true"><extensionElements>
+              <startEvent id="interrupted" isInterrupting="true"><extensionElements>
                 <flowable:eventType>orderCancelled</flowable:eventType>
                 <flowable:eventCorrelationParameter name="orderId" value="${orderId}"/>
               </extensionElements></startEvent>
-              <sequenceFlow sourceRef="cancelled" targetRef="endCancelled"/>
+              <sequenceFlow sourceRef="interrupted" targetRef="endCancelled"/>
               <endEvent id="endCancelled"/>
             </subProcess>""";
 
@@ -47,11 +47,9 @@ class ModellingLimitsTest {
 
     @Test
     void anInterruptingEventSubProcessDropsAPendingBookingAndAnUnsentEvent() {
-        order.start(startAt("awaitPayment")
-                + recipe("instalments")
-                + flow("start", "confirm")
-                + send("confirm", "confirmed")
-                + CANCELLING_SUB_PROCESS);
+        order.start(Recipes.with(
+                Recipes.read("instalments/instalments.bpmn"),
+                flow("start", "confirm") + send("confirm", "confirmed") + CANCELLING_SUB_PROCESS));
         order.pay("a", 30);
 
         order.cancelOrder();
@@ -82,7 +80,7 @@ class ModellingLimitsTest {
     void aMigrationMakesAMultiInstanceWaitAwaitArrivedParcelsAgain_andDropsItsBoundaryEvents() {
         order.start(
                 startAt("eachParcel")
-                        + recipe("cancelShipment")
+                        + cancellation("eachParcel") + "<endEvent id='cancelled'/>"
                         + """
                 <receiveTask id="eachParcel">
                   <extensionElements>
@@ -94,12 +92,12 @@ class ModellingLimitsTest {
         order.deliverParcel("a", 30);
         order.runJobs();
         assertThat(order.subscriptions("parcelDelivered")).isEqualTo(3);
-        assertThat(order.subscriptions("shipmentCancelled")).isOne();
+        assertThat(order.subscriptions("orderCancelled")).isOne();
 
         order.migrate();
 
         assertThat(order.subscriptions("parcelDelivered")).isEqualTo(4);
-        assertThat(order.subscriptions("shipmentCancelled")).isZero();
+        assertThat(order.subscriptions("orderCancelled")).isZero();
     }
 
     @Test
@@ -116,7 +114,7 @@ class ModellingLimitsTest {
 
     @Test
     void withoutTheDataObjectAParcelIsBookedWithAnotherParcelsAmount() {
-        order.start(parcels().replaceAll("<dataObject.*", ""));
+        order.start(Recipes.changed(WaitingRecipe.PARCELS.file(), "<dataObject id=\"parcelAmount.*", ""));
 
         order.deliverParcel("a", 30);
         order.deliverParcel("b", 20);
@@ -138,14 +136,15 @@ class ModellingLimitsTest {
 
     @Test
     void aLocalCopyIsLostAtAParallelGateway() {
-        payTwice(paymentsLeadTo("<parallelGateway id='book'/>") + flow("book", "send") + send("send", "${amount}"));
+        payTwice(Recipes.with(
+                paymentsLeadTo("<parallelGateway id='book'/>"), flow("book", "send") + send("send", "${amount}")));
 
         assertThat(order.sent()).containsExactly("text:70", "text:70");
     }
 
     @Test
     void anEventSubProcessStopsListeningWhenAReminderEndsBesideAMultiInstanceActivity() {
-        order.start(parcels() + reminder("eachParcel") + CANCELLING_SUB_PROCESS);
+        order.start(Recipes.with(WaitingRecipe.PARCELS.file(), reminder("eachParcel") + CANCELLING_SUB_PROCESS));
         assertThat(order.subscriptions("orderCancelled")).isOne();
 
         order.fireTimer("remind");
@@ -202,12 +201,122 @@ class ModellingLimitsTest {
         order.completeUserTasks();
         order.runJobs();
 
-        assertThat(order.sent()).containsExactly("text:1", "");
+        assertThat(order.sent()).containsExactly("text:1", "renamed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCancellationOnTheParcelsSubProcessDropsAPendingBooking(boolean deadLettered) {
+        order.start(Recipes.with(WaitingRecipe.PARCELS.file(), cancellation("eachParcel")));
+        order.deliverParcel("a", 30);
+        if (deadLettered) {
+            order.deadLetterJobs();
+        }
+
+        order.cancelOrder();
+        order.retryDeadLetteredJobs();
+
+        assertThat(order.hasEnded()).isTrue();
+        assertThat(order.booked()).isEmpty();
+    }
+
+    @Test
+    void aParcelThatIsStillAtAJobBeforeItsWaitMissesTheCancellation() {
+        order.start(Recipes.changed(
+                WaitingRecipe.PARCELS.file(), "<serviceTask id=\"setParcelId\"", "$0 flowable:async='true'"));
+        order.cancelShipment();
+
+        order.runJobs();
+
+        assertThat(order.undelivered()).isZero();
+        assertThat(order.subscriptions("parcelDelivered")).isEqualTo(3);
+    }
+
+    @Test
+    void aCancellationThatBypassesTheJoinStrandsTheOtherToken() {
+        order.start(
+                WaitingRecipe.PARALLEL,
+                Recipes.changed(
+                        WaitingRecipe.PARALLEL.file(),
+                        "(sourceRef=\"cancel\\w+\")\\s+targetRef=\"\\w+\"",
+                        "$1 targetRef='cancelled'"));
+        order.completeUserTasks();
+
+        order.cancelOrder();
+        order.runJobs();
+
+        assertThat(order.hasReached("cancelled")).isTrue();
+        assertThat(order.subscriptions()).isEmpty();
+        assertThat(order.hasEnded()).isFalse();
+    }
+
+    @Test
+    void anOrdinarySendOnTheCancellationsPathRefunds() {
+        payAndCancel(Recipes.withStep(WaitingRecipe.REFUND.file(), "refund", send("refund", "${amount}")));
+
+        assertThat(order.sent()).containsExactly("text:30");
+        assertThat(order.hasEnded()).isTrue();
+    }
+
+    @Test
+    void compensationThatIsThrownInAnInterruptingEventSubProcessRefundsNothing() {
+        String undo = "<serviceTask id='undo' flowable:expression='${billing.refund(reference, amount)}'/>";
+        payAndCancel(compensatedBy(undo, cancellation("awaitPayment") + compensation("cancelled", "paid")));
+        assertThat(order.booked()).as("behind a boundary event").containsExactly("a=30", "refund:a=30");
+
+        payAndCancel(compensatedBy(
+                undo,
+                Recipes.changed(
+                        CANCELLING_SUB_PROCESS,
+                        "targetRef=\"endCancelled\"/>",
+                        "targetRef='compensate'/>" + compensation("compensate", "endCancelled"))));
+
+        assertThat(order.hasReached("compensate")).isTrue();
+        assertThat(order.hasEnded()).isTrue();
+        assertThat(order.booked()).containsExactly("a=30");
+    }
+
+    @Test
+    void aCompensatingSendBeforeAPlainEndEventFailsTheCancellation() {
+        order.start(compensatedBy(
+                send("undo", "refund"), cancellation("awaitPayment") + compensation("cancelled", "paid")));
+        order.pay("a", 30);
+        order.runJobs();
+
+        String error = order.errorOfCancellation();
+
+        assertThat(error).contains("Referential integrity constraint violation");
+        order.runJobs();
+        assertThat(order.sent()).isEmpty();
+        assertThat(order.hasEnded()).isFalse();
+    }
+
+    /** Returns the instalments, with the service task {@code undo} as the compensation handler of each booking. */
+    private static String compensatedBy(String undo, String cancellation) {
+        return Recipes.with(
+                Recipes.read("instalments/instalments.bpmn"),
+                cancellation + undo.replace("<serviceTask", "<serviceTask isForCompensation='true'")
+                        + """
+                        <boundaryEvent id="undoBooking" attachedToRef="book"><compensateEventDefinition/></boundaryEvent>
+                        <association sourceRef="undoBooking" targetRef="undo" associationDirection="One"/>""");
+    }
+
+    private static String compensation(String id, String next) {
+        return "<intermediateThrowEvent id='%s'><compensateEventDefinition/></intermediateThrowEvent>".formatted(id)
+                + flow(id, next);
+    }
+
+    private static void payAndCancel(String model) {
+        order.start(model);
+        order.pay("a", 30);
+        order.runJobs();
+        order.cancelOrder();
+        order.runJobs();
     }
 
     /** Returns the recipe for a non-interrupting event, with another element as its step {@code book}. */
     private static String paymentsLeadTo(String element) {
-        return WaitingRecipe.NON_INTERRUPTING.model().replaceAll("<serviceTask id=\"book\".*", "") + element;
+        return Recipes.withStep(WaitingRecipe.NON_INTERRUPTING.file(), "book", element);
     }
 
     private static void payTwice(String model) {

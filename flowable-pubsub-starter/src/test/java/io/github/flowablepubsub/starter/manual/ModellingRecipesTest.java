@@ -6,11 +6,11 @@ import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Recipes;
 import io.github.flowablepubsub.operations.MessageDraft;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.server.SubscriptionOptions;
 import io.github.flowablepubsub.testdb.TestDatabase;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.engine.history.HistoricProcessInstance;
 import org.flowable.engine.migration.ActivityMigrationMapping;
+import org.flowable.engine.runtime.ProcessInstance;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Runs the examples of {@code docs/recipes.md} and {@code docs/modelling.md} under Spring Boot, and checks what their
+ * Runs the examples of {@code docs/recipes} and {@code docs/modelling.md} under Spring Boot, and checks what their
  * processes book through a fake billing bean. The tests execute async jobs manually, so that a message can arrive while
  * a job is pending.
  */
@@ -63,7 +64,7 @@ class ModellingRecipesTest {
             TestDatabase.H2.create(),
             Map.of("booked", booked, "billing", new Billing(booked), "reprice", reprice),
             settings -> settings,
-            engine -> engine.setAsyncExecutorActivate(false));
+            engine -> engine.setAsyncExecutorActivate(false).setCreateDiagramOnDeploy(false));
     private final PubSubInboxService operator = lab.node.pubsub.inbox();
 
     /** A fake billing service that records each booking by the example processes. */
@@ -71,13 +72,27 @@ class ModellingRecipesTest {
         public void book(String reference, long amount) {
             booked.add(reference + " " + amount);
         }
+
+        public void update(String orderId, long number, String status) {
+            booked.add(String.valueOf(number));
+        }
     }
 
     @BeforeAll
-    void deployPayments() throws IOException {
-        topic("payments");
-        deploy("recipes.md", "paymentReceived.event", "orderCancelled.event", "payments.channel");
-        process("instalments", startAt("awaitPayment") + snippet("file: cancel.bpmn"));
+    void deployRecipes() {
+        List.of("payments", "updates", "batches", "single-orders", "placed-orders")
+                .forEach(this::topic);
+        for (String folder : List.of(
+                "instalments",
+                "cancel-order",
+                "non-interrupting-event",
+                "event-gateway",
+                "updates",
+                "batch",
+                "business-key")) {
+            lab.node.deployEvents(Recipes.eventsAndChannels(folder));
+            Recipes.deployModels(lab.node, folder);
+        }
     }
 
     @AfterEach
@@ -132,9 +147,8 @@ class ModellingRecipesTest {
     }
 
     @Test
-    void withLocalVariablesASecondInstalmentDoesNotOverwriteTheFirstBeforeItsAsyncJobRuns() throws IOException {
-        process("localVariables", startAt("fulfil") + Models.userTask("fulfil"));
-        String order = lab.startProcess("localVariables", Map.of("orderId", "I-3"));
+    void withLocalVariablesASecondInstalmentDoesNotOverwriteTheFirstBeforeItsAsyncJobRuns() {
+        String order = lab.startProcess("payments", Map.of("orderId", "I-3"));
 
         pay("{'orderId': 'I-3', 'reference': 'R-5', 'amount': 30}", "DONE");
         pay("{'orderId': 'I-3', 'reference': 'R-6', 'amount': 'seventy'}", "PARKED");
@@ -155,7 +169,7 @@ class ModellingRecipesTest {
         lab.inbox.messageInState(onPayments("orderCancelled", "{'orderId': 'C-1', 'reference': 'X-1'}"), "WAITING");
         InboxTable.Row late = pay("{'orderId': 'C-1', 'reference': 'R-9', 'amount': 50}", "WAITING");
 
-        String order = lab.startProcess("instalments", Map.of("orderId", "C-1", "due", 100));
+        String order = lab.startProcess("cancellableOrder", Map.of("orderId", "C-1", "due", 100));
 
         assertThat(runToEnd(order)).isEqualTo("cancelled");
         assertThat(booked).containsExactly("R-7 30", "R-8 20");
@@ -163,22 +177,25 @@ class ModellingRecipesTest {
     }
 
     @Test
-    void aGatewayInALoopKeepsPaymentsAndRefundsApart() throws IOException {
+    void aGatewayInALoopKeepsPaymentsAndRefundsApart() {
         deployGatewayLoop(CANCELLATION_BRANCH);
-        String order = lab.startProcess("gateway", Map.of("orderId", "G-1"));
+        String order = lab.startProcess("paymentsAndRefunds", Map.of("orderId", "G-1"));
         var runtime = lab.node.engine.getRuntimeService();
 
         pay("{'orderId': 'G-1', 'reference': 'P-1', 'amount': 100}", "DONE");
+        runJobs();
         assertThat(runtime.getVariables(order))
                 .containsEntry("paidAmount", 100L)
                 .doesNotContainKey("refundAmount");
 
         refund("{'orderId': 'G-1', 'reference': 'F-1'}", "PARKED");
         refund("{'orderId': 'G-1', 'reference': 'F-1', 'amount': 30, 'reason': 'damaged'}", "DONE");
+        runJobs();
         assertThat(runtime.getVariables(order))
                 .containsAllEntriesOf(Map.of("paidAmount", 100L, "refundAmount", 30L, "reason", "damaged"));
 
         pay("{'orderId': 'G-1', 'reference': 'P-2', 'amount': 5}", "DONE");
+        runJobs();
         assertThat(runtime.getVariables(order))
                 .containsEntry("refundAmount", 30L)
                 .containsEntry("reason", null);
@@ -188,12 +205,13 @@ class ModellingRecipesTest {
         assertThat(booked).containsExactly("P-1 100", "F-1 -30", "P-2 5");
     }
 
-    /** Follows "Migrated instances" in {@code docs/delivery.md}. */
+    /** Follows {@code docs/migrated-instances.md}. */
     @Test
-    void aMigratedInstanceSubscribesToANewBranchOfAGatewayOnceThatBranchGetsAToken() throws IOException {
+    void aMigratedInstanceSubscribesToANewBranchOfAGatewayOnceThatBranchGetsAToken() {
         String oldVersion = deployGatewayLoop(TIMER_BRANCH);
-        String instanceId = lab.startProcess("gateway", Map.of("orderId", "G-2"));
+        String instanceId = lab.startProcess("paymentsAndRefunds", Map.of("orderId", "G-2"));
         pay("{'orderId': 'G-2', 'reference': 'P-3', 'amount': 100}", "DONE");
+        runJobs();
         lab.node
                 .engine
                 .getProcessMigrationService()
@@ -216,39 +234,33 @@ class ModellingRecipesTest {
     }
 
     @Test
-    void aBatchMessageStartsOneInstancePerValidOrder_andInvalidOrdersAreParked() throws IOException {
-        event("orderPlaced", key("orderId", "string"), "{'name': 'amount', 'type': 'long'}");
-        topic("single-orders");
-        deploy("recipes.md", "orderBatch.event", "batchItem.event", "batchItems.channel", "singleOrders.channel");
-        channel("orderBatch", snippet("json: batch-options"));
-        process("split", "");
-        process("businessKey", book("setKey", "${booked.add(orderId.concat(' ').concat(amount))}"));
-
+    void aBatchMessageStartsOneInstancePerValidOrder_andInvalidOrdersAreParked() {
         String bad = "{'orderId': 'A-4', 'amount': 'six'}, {'orderId': 'A-5'}, {'amount': 1}, null, 'text'";
         publish(
-                "orderBatch",
+                "batches",
                 "{'orders': [{'orderId': 'A-1', 'amount': 5}, " + bad + ", {'orderId': 'A-2', 'amount': 7}]}",
                 "DONE");
-        publish("orderBatch", "{'orders': []}", "DONE");
-        publish("orderBatch", "{'orders': 'A-6, A-7'}", "DONE");
+        publish("batches", "{'orders': []}", "DONE");
+        publish("batches", "{'orders': 'A-6, A-7'}", "DONE");
         lab.node.deployEvents(Map.of(
                 "batch.event",
-                snippet("file: orderBatch.event").replace("\"json\"", json("'json', 'isFullPayload': true"))));
-        publish("orderBatch", "[{'orderId': 'A-2', 'amount': 7}, {'orderId': 'A-3', 'amount': 9}]", "DONE");
-        publish("orderBatch", "{'orderId': 'A-8', 'amount': 2}", "DONE");
-        publish("orderBatch", "'A-9, A-10'", "DONE");
+                Recipes.read("batch/orderBatch.event").replace("\"json\"", json("'json', 'isFullPayload': true"))));
+        publish("batches", "[{'orderId': 'A-2', 'amount': 7}, {'orderId': 'A-3', 'amount': 9}]", "DONE");
+        publish("batches", "{'orderId': 'A-8', 'amount': 2}", "DONE");
+        publish("batches", "'A-9, A-10'", "DONE");
 
         Lab.eventually("all batches to be handled", () -> {
             runJobs();
-            return finished("split").size() == 6
+            return finished("splitBatch").size() == 6
                     && lab.server.unacked("single-orders-sub") == 0
                     && lab.inbox
                             .rows("CHANNEL_KEY_ = 'singleOrders' and STATE_ = 'OPEN'")
                             .isEmpty();
         });
+        runJobs();
         assertThat(booked).containsExactlyInAnyOrder("A-1 5", "A-2 7", "A-3 9", "A-8 2");
-        assertThat(finished("businessKey"))
-                .extracting(HistoricProcessInstance::getBusinessKey)
+        assertThat(businessKeys())
+                .filteredOn(key -> key.startsWith("A-"))
                 .containsExactlyInAnyOrder("A-1", "A-2", "A-3", "A-8");
 
         List<InboxTable.Row> parked = lab.inbox.rows("CHANNEL_KEY_ = 'singleOrders' and STATE_ <> 'DONE'");
@@ -257,50 +269,50 @@ class ModellingRecipesTest {
         operator.editAndRetry(
                 operator.get(parked.get(0).id()).orElseThrow().seen(), corrected, Map.of(), "erika", "typo");
         lab.done(parked.get(0));
+        runJobs();
         assertThat(booked).hasSize(5).endsWith("A-4 6");
     }
 
     @Test
-    void anOrderUpdateIsSkippedUnlessItsVersionIsHigherThanTheLastApplied() throws IOException {
-        deploy("recipes.md", "orderUpdated.event");
-        channel("orderUpdated", snippet("json: version-mapping"));
-        process(
-                "version",
-                startAt("update")
-                        + book("accept", "${booked.add(version.toString())}")
-                        + Models.flow("book", "update"));
-        lab.startProcess("version", Map.of("orderId", "V-1", "version", 0));
+    void aStartMessageSetsTheBusinessKey() {
+        publish("placed-orders", "{'orderId': 'K-1', 'amount': 5}", "DONE");
+        runJobs(); // The batch's process starts on this event too.
 
-        publish("orderUpdated", "{'orderId': 'V-1'}", "PARKED");
+        assertThat(businessKeys()).containsOnlyOnce("K-1");
+    }
+
+    @Test
+    void anOrderUpdateIsSkippedUnlessItsVersionIsHigherThanTheLastApplied() {
+        lab.startProcess("latestUpdate", Map.of("orderId", "V-1", "version", 0));
+
+        update("orderUpdated", "{'orderId': 'V-1'}", "PARKED");
         for (int version : List.of(2, 1, 9, 10, 10, 3)) {
-            publish("orderUpdated", "{'orderId': 'V-1', 'version': " + version + "}", "DONE");
+            update("orderUpdated", "{'orderId': 'V-1', 'version': " + version + "}", "DONE");
+            runJobs();
         }
 
         assertThat(booked).containsExactly("2", "9", "10");
     }
 
     @Test
-    void updatesThatArriveOutOfOrderAreAppliedInTheOrderOfTheirSequenceNumbers() throws IOException {
-        event("orderChanged", key("orderId", "string"), key("sequence", "long"));
-        channel("orderChanged");
-        process(
-                "sequence",
-                startAt("change")
-                        + book("change", "${booked.add(applied.toString())}")
-                        + Models.flow("book", "change"));
-        lab.startProcess("sequence", Map.of("orderId", "S-1", "applied", 0));
+    void updatesThatArriveOutOfOrderAreAppliedInTheOrderOfTheirSequenceNumbers() {
+        lab.startProcess("everyUpdate", Map.of("orderId", "S-1", "applied", 0));
 
-        InboxTable.Row last = publish("orderChanged", "{'orderId': 'S-1', 'sequence': 3}", "WAITING");
-        publish("orderChanged", "{'orderId': 'S-1', 'sequence': 'two'}", "PARKED");
-        publish("orderChanged", "{'orderId': 'S-1', 'sequence': 2}", "WAITING");
-        publish("orderChanged", "{'orderId': 'S-1', 'sequence': 1}", "DONE");
+        InboxTable.Row last = update("orderChanged", "{'orderId': 'S-1', 'sequence': 3}", "WAITING");
+        update("orderChanged", "{'orderId': 'S-1', 'sequence': 'two'}", "PARKED");
+        update("orderChanged", "{'orderId': 'S-1', 'sequence': 2}", "WAITING");
+        update("orderChanged", "{'orderId': 'S-1', 'sequence': 1}", "DONE");
 
+        Lab.eventually("three updates", () -> {
+            runJobs();
+            return booked.size() >= 3;
+        });
         lab.done(last);
         assertThat(booked).containsExactly("1", "2", "3");
     }
 
     @Test
-    void aDelayedPriceListDoesNotOverwriteANewerOne() throws IOException {
+    void aDelayedPriceListDoesNotOverwriteANewerOne() {
         topic("price-list-changed");
         deploy("modelling.md", "priceListChanged.event", "priceListChanged.channel");
         lab.node.deployProcess(Models.definitions(
@@ -330,7 +342,7 @@ class ModellingRecipesTest {
      * plain receive tasks.
      */
     @Test
-    void anInstanceAtAPlainReceiveTaskGetsItsMessageAfterAMigration() throws IOException {
+    void anInstanceAtAPlainReceiveTaskGetsItsMessageAfterAMigration() {
         lab.node.deployProcess(Models.chain("plain", "<receiveTask id=\"task\"/>"));
         String order = lab.startProcess("plain", Map.of("orderId", "M-1"));
         topic("order-repriced");
@@ -352,34 +364,40 @@ class ModellingRecipesTest {
         assertThat(booked).containsExactly("B");
     }
 
-    /** Deploys the gateway's recipe as a loop that books each message, and returns the definition's id. */
-    private String deployGatewayLoop(String moreBranches) throws IOException {
-        deploy("recipes.md", "refundIssued.event");
-        String events = "\"events\": {";
-        lab.node.deployEvents(Map.of(
-                "payments.channel",
-                snippet("file: payments.channel").replace(events, events + snippet("json: refund-mapping") + ",")));
-        process(
-                "gateway",
-                startAt("paymentOrRefund")
-                        + book("keepPayment", "${billing.book(reference, paidAmount)}")
-                        + Models.flow("book", "paymentOrRefund")
-                        + Models.flow("keepRefund", "credit")
-                        + "<serviceTask id='credit' flowable:expression='${billing.book(reference, -refundAmount)}'/>"
-                        + Models.flow("credit", "paymentOrRefund")
-                        + moreBranches);
+    /** Deploys the gateway's recipe so that a refund leads back to the gateway too, and returns the definition's id. */
+    private String deployGatewayLoop(String moreBranches) {
+        String loop =
+                Recipes.changed(WaitingRecipe.GATEWAY.file(), "targetRef=\"refunded\"", "targetRef='paymentOrRefund'");
+        lab.node.deployProcess(Recipes.with(loop, moreBranches));
         return lab.node
                 .engine
                 .getRepositoryService()
                 .createProcessDefinitionQuery()
-                .processDefinitionKey("gateway")
+                .processDefinitionKey("paymentsAndRefunds")
                 .latestVersion()
                 .singleResult()
                 .getId();
     }
 
+    private List<String> businessKeys() {
+        return lab
+                .node
+                .engine
+                .getRuntimeService()
+                .createProcessInstanceQuery()
+                .processDefinitionKey("businessKey")
+                .list()
+                .stream()
+                .map(ProcessInstance::getBusinessKey)
+                .toList();
+    }
+
     private void refund(String body, String state) {
         lab.inbox.messageInState(onPayments("refundIssued", body), state);
+    }
+
+    private InboxTable.Row update(String event, String body, String state) {
+        return lab.inbox.messageInState(lab.server.publish("updates", json(body), Map.of("eventType", event)), state);
     }
 
     private String priceList(String body) {
@@ -424,7 +442,7 @@ class ModellingRecipesTest {
         lab.server.createSubscription(name + "-sub", name, SubscriptionOptions.ordered());
     }
 
-    private void deploy(String page, String... files) throws IOException {
+    private void deploy(String page, String... files) {
         for (String file : files) {
             lab.node.deployEvents(Map.of(file, Manual.block("docs/" + page, "file: " + file)));
         }
@@ -438,30 +456,6 @@ class ModellingRecipesTest {
                 .processDefinitionKey(process)
                 .finished()
                 .list();
-    }
-
-    private void event(String key, String... fields) {
-        lab.node.deployEvents(
-                Map.of(key + ".event", json("{'key': '%s', 'payload': %s}".formatted(key, List.of(fields)))));
-    }
-
-    private static String key(String name, String type) {
-        return "{'name': '%s', 'type': '%s', 'correlationParameter': true}".formatted(name, type);
-    }
-
-    private void channel(String event) {
-        lab.channel(event, "{}", json("{'fixedValue': '" + event + "'}"));
-    }
-
-    private void channel(String event, String mapping) {
-        topic(event);
-        String detection = json("{'fixedValue': '" + event + "'}");
-        lab.node.deployEvents(
-                Map.of(event + ".channel", Models.channel(event, event + "-sub", "{}", detection, "," + mapping)));
-    }
-
-    private void process(String recipe, String rest) throws IOException {
-        lab.node.deployProcess(Models.definitions(recipe, snippet("file: " + recipe + ".bpmn") + rest));
     }
 
     private static String startAt(String activity) {
@@ -478,10 +472,6 @@ class ModellingRecipesTest {
 
     private static String json(String text) {
         return text.replace('\'', '"');
-    }
-
-    private static String snippet(String marker) throws IOException {
-        return Manual.block("docs/recipes.md", marker);
     }
 
     private static byte[] bytes(String text) {

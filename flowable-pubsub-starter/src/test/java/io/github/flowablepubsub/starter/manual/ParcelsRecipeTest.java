@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
-import io.github.flowablepubsub.lab.Manual;
-import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Recipes;
+import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.testdb.TestDatabase;
-import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -21,19 +22,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Runs the parcels recipe of {@code docs/recipes.md} with Flowable's job executor and default settings. */
+/** Runs the files of {@code docs/recipes/parcels} with Flowable's job executor. */
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ParcelsRecipeTest {
 
     private final List<String> invoiced = new CopyOnWriteArrayList<>();
     private final List<String> booked = new CopyOnWriteArrayList<>();
-    private final Lab lab = Lab.start(TestDatabase.POSTGRES, Map.of("billing", new Billing(invoiced, booked)));
+    private final AtomicBoolean billingHangs = new AtomicBoolean();
+    private final Lab lab = Lab.start(
+            TestDatabase.POSTGRES.create(),
+            Map.of("billing", new Billing(invoiced, booked, billingHangs)),
+            settings -> settings,
+            // A job that finds its instance locked would otherwise wait for ten seconds.
+            engine -> engine.getAsyncExecutorConfiguration().setDefaultAsyncJobAcquireWaitTime(Duration.ofMillis(200)));
 
     /** Simulates an external billing system, whose calls a rollback does not undo. */
-    public record Billing(List<String> invoiced, List<String> booked) {
+    public record Billing(List<String> invoiced, List<String> booked, AtomicBoolean hangs) {
         public void book(String parcelId, long amount) throws InterruptedException {
             booked.add(parcelId + " " + amount);
+            if (hangs.get()) {
+                Lab.eventually("billing to answer", () -> !hangs.get());
+            }
             Thread.sleep(50); // gives the deliveries of the other parcels time to interfere
         }
 
@@ -44,14 +54,14 @@ class ParcelsRecipeTest {
     }
 
     @BeforeAll
-    void deployEvents() throws IOException {
-        deployEvent("orderShipped", "," + snippet("json: parcels-options"));
-        deployEvent("parcelDelivered", "");
+    void deployEvents() {
+        lab.server.createSubscription("shipments-sub", lab.server.createTopic("shipments"));
+        lab.node.deployEvents(Recipes.eventsAndChannels("parcels"));
     }
 
     @BeforeEach
-    void deployProcess() throws IOException {
-        lab.node.deployProcess(Models.definitions("parcels", snippet("file: parcels.bpmn")));
+    void deployProcess() {
+        lab.node.deployProcess(WaitingRecipe.PARCELS.file());
         assertThat(lab.node.pubsub.inbox().checkModels()).isEmpty();
     }
 
@@ -69,7 +79,8 @@ class ParcelsRecipeTest {
     }
 
     @Test
-    void parcelsThatArriveTogetherInvoiceEachShipmentOnce() {
+    void withoutBookingsParcelsThatArriveTogetherInvoiceEachShipmentOnce() {
+        lab.node.deployProcess(WaitingRecipe.UNBOOKED_PARCELS.file());
         List<String> shipments = IntStream.range(0, 30).mapToObj(i -> "T" + i).toList();
         for (String shipment : shipments) {
             ship("{'shipmentId': '%1$s', 'parcelIds': ['%1$s-a', '%1$s-b', '%1$s-c']}".formatted(shipment), "DONE");
@@ -77,7 +88,7 @@ class ParcelsRecipeTest {
 
         for (String shipment : shipments) {
             for (String parcel : List.of("a", "b", "c")) {
-                publish("parcelDelivered", "{'parcelId': '%s-%s'}".formatted(shipment, parcel));
+                publish("parcelDelivered", "{'parcelId': '%s-%s', 'amount': 1}".formatted(shipment, parcel));
             }
         }
 
@@ -86,7 +97,6 @@ class ParcelsRecipeTest {
 
     @Test
     void parcelsThatArriveTogetherAreEachBookedOnceWithTheirOwnAmount() {
-        lab.node.deployProcess(Models.definitions("parcels", WaitingRecipe.parcels()));
         List<String> shipments = IntStream.range(0, 10).mapToObj(i -> "B" + i).toList();
         List<String> expected = new ArrayList<>();
 
@@ -124,7 +134,7 @@ class ParcelsRecipeTest {
         publish("orderShipped", notice);
         Lab.eventually(
                 "the repeat to be handled",
-                () -> lab.server.unacked("orderShipped-sub") == 0 && lab.database.rows("OPEN") == 0);
+                () -> lab.server.unacked("shipments-sub") == 0 && lab.database.rows("OPEN") == 0);
 
         assertThat(awaitedParcels()).isOne();
         deliver("'P-4'", "DONE");
@@ -166,6 +176,81 @@ class ParcelsRecipeTest {
         assertThat(invoicedAtTheEnd()).containsExactly("S-7");
     }
 
+    @Test
+    void aShipmentThatIsCancelledDuringABookingIsNotInvoiced() {
+        cancelDuringABooking("C-1");
+
+        assertThat(invoicedAtTheEnd()).isEmpty();
+        assertThat(booked).containsExactly("C-1-a 1");
+    }
+
+    @Test
+    void aSynchronousGatewayMissesThatCancellation() {
+        lab.node.deployProcess(
+                Recipes.changed(WaitingRecipe.PARCELS.file(), "(<exclusiveGateway[^>]*)flowable:async=\"true\"", "$1"));
+
+        cancelDuringABooking("C-2");
+
+        assertThat(invoicedAtTheEnd()).containsExactly("C-2");
+    }
+
+    @Test
+    void shipmentsThatAreCancelledRightAfterTwoParcelsBookBoth_andAreNotInvoiced() {
+        List<String> expected = new ArrayList<>();
+        for (int number = 0; number < 10; number++) {
+            String shipment = "X" + number;
+            ship("{'shipmentId': '%1$s', 'parcelIds': ['%1$s-a', '%1$s-b', '%1$s-c']}".formatted(shipment), "DONE");
+            for (String parcel : List.of(shipment + "-a", shipment + "-b")) {
+                deliver("'" + parcel + "'", "DONE");
+                expected.add(parcel + " 1");
+            }
+            publish("shipmentCancelled", "{'shipmentId': '" + shipment + "'}");
+        }
+
+        assertThat(invoicedAtTheEnd()).isEmpty();
+        assertThat(booked).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    @Test
+    void aCancellationBeforeTheShippingNoticeEndsAllWaits() {
+        lab.inbox.messageInState(publish("shipmentCancelled", "{'shipmentId': 'C-3'}"), "WAITING");
+
+        ship("{'shipmentId': 'C-3', 'parcelIds': ['C-3-a', 'C-3-b']}", "DONE");
+
+        assertThat(invoicedAtTheEnd()).isEmpty();
+        deliver("'C-3-a'", "WAITING");
+    }
+
+    @Test
+    void theListOfWaitsNamesTheMissingParcel() {
+        ship("{'shipmentId': 'M', 'parcelIds': ['M-a', 'M-b']}", "DONE");
+        deliver("'M-a'", "DONE");
+
+        assertThat(lab.node
+                        .pubsub
+                        .inbox()
+                        .waiting(new Waits.Filter(null, null, "parcelDelivered", null, false), null, 10)
+                        .instances())
+                .singleElement()
+                .asString()
+                .contains("M-b");
+
+        deliver("'M-b'", "DONE");
+        assertThat(invoicedAtTheEnd()).containsExactly("M");
+    }
+
+    private void cancelDuringABooking(String shipment) {
+        ship("{'shipmentId': '%1$s', 'parcelIds': ['%1$s-a', '%1$s-b', '%1$s-c']}".formatted(shipment), "DONE");
+        billingHangs.set(true);
+        try {
+            deliver("'" + shipment + "-a'", "DONE");
+            Lab.eventually("the booking to begin", () -> !booked.isEmpty());
+            lab.inbox.messageInState(publish("shipmentCancelled", "{'shipmentId': '" + shipment + "'}"), "DONE");
+        } finally {
+            billingHangs.set(false);
+        }
+    }
+
     private List<String> invoicedAtTheEnd() {
         Lab.eventually("all instances to end", () -> lab.database.count("ACT_RU_EXECUTION", "1 = 1") == 0);
         return invoiced;
@@ -180,26 +265,11 @@ class ParcelsRecipeTest {
     }
 
     private InboxTable.Row deliver(String idAsJson, String state) {
-        return lab.inbox.messageInState(publish("parcelDelivered", "{'parcelId': " + idAsJson + "}"), state);
+        return lab.inbox.messageInState(
+                publish("parcelDelivered", "{'parcelId': " + idAsJson + ", 'amount': 1}"), state);
     }
 
-    private String publish(String topic, String body) {
-        return lab.publish(topic, body.replace('\'', '"'));
-    }
-
-    private void deployEvent(String event, String channelOptions) throws IOException {
-        lab.server.createTopic(event);
-        lab.server.createSubscription(event + "-sub", event);
-        String channel =
-                """
-                {"key": "%1$s", "channelType": "inbound", "type": "pubsub", "subscription": "%1$s-sub",
-                 "channelEventKeyDetection": {"fixedValue": "%1$s"} %2$s}"""
-                        .formatted(event, channelOptions);
-        lab.node.deployEvents(
-                Map.of(event + ".event", snippet("file: " + event + ".event"), event + ".channel", channel));
-    }
-
-    private static String snippet(String marker) throws IOException {
-        return Manual.block("docs/recipes.md", marker);
+    private String publish(String event, String body) {
+        return lab.server.publish("shipments", body.replace('\'', '"'), Map.of("eventType", event));
     }
 }

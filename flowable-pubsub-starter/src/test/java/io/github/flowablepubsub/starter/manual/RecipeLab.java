@@ -8,11 +8,13 @@ import io.github.flowablepubsub.deployments.ModelCheck;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Recipes;
 import io.github.flowablepubsub.modelcheck.IgnoredFindings;
 import io.github.flowablepubsub.modelcheck.ModelCheckMode;
 import io.github.flowablepubsub.modelcheck.ModelFinding;
 import io.github.flowablepubsub.server.TestInbox;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -21,9 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.ManagementService;
 import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.RepositoryService;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
@@ -51,6 +55,14 @@ final class RecipeLab implements AutoCloseable {
             calls.add("invoice" + shipmentId);
         }
 
+        public void refund(String reference, long amount) {
+            calls.add("refund:" + reference + "=" + amount);
+        }
+
+        public void update(String orderId, long number, String status) {
+            calls.add("u=" + number);
+        }
+
         public void cancel(String orderId) {
             calls.add("cancel" + orderId);
         }
@@ -58,50 +70,45 @@ final class RecipeLab implements AutoCloseable {
 
     private final Billing billing = new Billing(new CopyOnWriteArrayList<>());
     final Lab lab = Lab.start(
-            TestDatabase.H2.create(),
-            Map.of("billing", billing),
-            settings -> settings,
-            configuration -> configuration.setAsyncExecutorActivate(false));
+            TestDatabase.H2.create(), Map.of("billing", billing), settings -> settings, configuration -> configuration
+                    .setAsyncExecutorActivate(false)
+                    .setCreateDiagramOnDeploy(false));
     private final ProcessEngine engine = lab.node.engine;
     private final RuntimeService runtime = engine.getRuntimeService();
+    private final RepositoryService repository = engine.getRepositoryService();
     private final ManagementService jobs = engine.getManagementService();
     private final TestInbox inbox =
             new TestInbox(lab.server, engine.getProcessEngineConfiguration().getDataSource());
 
     private final List<Message> messages = new ArrayList<>();
+    private final Map<String, String> deployed = new HashMap<>();
     private int orders;
-    private int sentEarlier;
+    private List<PubsubMessage> sentEarlier = List.of();
     private String model = "";
     private String instance = "";
 
     RecipeLab() {
-        for (String topic : List.of("payments", "updates", "orders")) {
+        for (String topic : List.of("payments", "shipments", "updates", "replies", "requests", "orders")) {
             lab.server.createTopic(topic);
             lab.server.createSubscription(topic + "-sub", topic);
         }
+        List.of("cancel-order", "parcels", "updates", "request-and-reply").forEach(this::use);
         Map<String, String> files = new HashMap<>();
-        for (String file : List.of(
-                "payments.channel",
-                "paymentReceived.event",
-                "refundIssued.event",
-                "orderCancelled.event",
-                "orderShipped.event",
-                "parcelDelivered.event",
-                "shipmentCancelled.event",
-                "orderUpdated.event")) {
-            files.put(file, Manual.block("docs/recipes.md", "file: " + file));
-        }
         files.put("orders.channel", Manual.block("docs/sending.md", "file: orders.channel"));
         files.put("orderSubmitted.event", numbered("docs/sending.md", "file: orderSubmitted.event"));
         files.put("orderCompleted.event", numbered("README.md", "file: orderCompleted.event"));
-        files.put(
-                "updates.channel",
-                """
-                {"key": "updates", "channelType": "inbound", "type": "pubsub",
-                 "subscription": "updates-sub", "eventKeyAttribute": "eventType"}""");
         lab.node.deployEvents(files);
-        deployEvent("orderChanged", "{'name': 'sequence', 'type': 'long', 'correlationParameter': true}");
         deployEvent("notice", "{'name': 'text', 'type': 'string'}");
+    }
+
+    /** Puts the events and channels of a recipe in force. */
+    private void use(String folder) {
+        Map<String, String> files = Recipes.eventsAndChannels(folder);
+        files.entrySet().removeAll(deployed.entrySet());
+        if (!files.isEmpty()) {
+            lab.node.deployEvents(files);
+            deployed.putAll(files);
+        }
     }
 
     private static String numbered(String page, String event) {
@@ -116,27 +123,34 @@ final class RecipeLab implements AutoCloseable {
                 Map.of(key + ".event", json("{'key': '%s', 'payload': [%s, %s]}".formatted(key, orderId, field))));
     }
 
-    /** Removes the previous order, and starts a new one in a process with these elements. */
-    void start(String elements) {
-        runtime.createProcessInstanceQuery().list().forEach(left -> runtime.deleteProcessInstance(left.getId(), null));
-        billing.calls().clear();
-        messages.clear();
-        sentEarlier = lab.server.published("orders").size();
-        orders++;
-        deploy(elements);
-        String id = orderId();
-        List<String> parcels = List.of(id + "a", id + "b", id + "c", id + "d");
-        instance = lab.startProcess(
-                "recipe",
-                Map.of("orderId", id, "shipmentId", id, "parcelIds", parcels, "due", 100, "version", 0, "applied", 0));
+    /** Starts an order in a recipe's file, or in a variant of it, with the recipe's own events and channels. */
+    void start(WaitingRecipe recipe, String bpmn) {
+        use(recipe.folder);
+        start(bpmn);
     }
 
-    private String deploy(String elements) {
-        model = elements;
-        lab.node.deployProcess(Models.definitions("recipe", elements));
-        return engine.getRepositoryService()
+    /** Removes the previous order and its model, and starts a new order in a BPMN file or in a process's elements. */
+    void start(String bpmn) {
+        runtime.createProcessInstanceQuery().list().forEach(left -> runtime.deleteProcessInstance(left.getId(), null));
+        repository.createDeploymentQuery().list().forEach(left -> repository.deleteDeployment(left.getId()));
+        billing.calls().clear();
+        messages.clear();
+        sentEarlier = allPublished().toList();
+        orders++;
+        String id = orderId();
+        instance = runtime.createProcessInstanceBuilder()
+                .processDefinitionId(deploy(bpmn))
+                .variables(Map.of("orderId", id, "due", 100, "quantity", 5, "version", 0, "applied", 0))
+                .variables(Map.of("shipmentId", id, "parcelIds", List.of(id + "a", id + "b", id + "c", id + "d")))
+                .start()
+                .getId();
+    }
+
+    private String deploy(String bpmn) {
+        model = bpmn;
+        lab.node.deployProcess(bpmn.contains("</definitions>") ? bpmn : Models.definitions("recipe", bpmn));
+        return repository
                 .createProcessDefinitionQuery()
-                .processDefinitionKey("recipe")
                 .latestVersion()
                 .singleResult()
                 .getId();
@@ -154,8 +168,26 @@ final class RecipeLab implements AutoCloseable {
         publish("orderCompleted", "{'orderId': '#', 'request': " + request + "}");
     }
 
+    void replyWithInvoice() {
+        publish("invoiceCreated", "{'orderId': '#', 'invoiceNumber': 'I-1'}");
+    }
+
+    void replyWithQuote(int request, int price) {
+        publish("quoteCreated", "{'orderId': '#', 'request': %d, 'price': %d}".formatted(request, price));
+    }
+
     void cancelOrder() {
         publish("orderCancelled", "{'orderId': '#', 'reference': '#cancellation'}");
+    }
+
+    /** Publishes a cancellation whose delivery must fail, and returns the error. */
+    String errorOfCancellation() {
+        String id = lab.server.publish("payments", json("{'orderId': '#'}"), Map.of("eventType", "orderCancelled"));
+        String error =
+                "select LAST_ERROR_ from FLW_PUBSUB_INBOX where LAST_ERROR_ is not null and MESSAGE_ID_ = '" + id + "'";
+        Lab.eventually(
+                "the delivery to fail", () -> !lab.database.strings(error).isEmpty());
+        return lab.database.strings(error).get(0);
     }
 
     void cancelShipment() {
@@ -164,13 +196,30 @@ final class RecipeLab implements AutoCloseable {
 
     /** Publishes a message, and returns when it is delivered or has no receiver. */
     void publish(String event, String body) {
-        // The payments channel deduplicates by the reference, so it can't carry the other events.
-        String channel = body.contains("'reference'") ? "payments" : "updates";
+        String channel =
+                switch (event) {
+                    case "paymentReceived", "refundIssued", "orderCancelled" -> "payments";
+                    case "parcelDelivered", "shipmentCancelled" -> "shipments";
+                    case "invoiceCreated", "quoteCreated" -> "replies";
+                    default -> "updates";
+                };
+        publish(channel, event, body);
+    }
+
+    void publish(String channel, String event, String body) {
         Map<String, String> attributes = Map.of("eventType", event);
         String id = lab.publish(channel, ByteString.copyFromUtf8(json(body)), attributes);
         messages.add(new Message(id, channel, json(body), attributes));
         inbox.awaitOutcome(id);
         awaitDeliveries();
+    }
+
+    /** Publishes the last message again under a new id, and returns whether the channel dropped it. */
+    boolean repeatIsDropped() {
+        Message last = messages.get(messages.size() - 1);
+        String id = lab.server.publish(last.channel(), last.body(), last.attributes());
+        Lab.eventually("the repeat to be acked", () -> lab.server.unacked(last.channel() + "-sub") == 0);
+        return lab.inbox.rows("MESSAGE_ID_ = '" + id + "'").isEmpty();
     }
 
     private void awaitDeliveries() {
@@ -210,6 +259,38 @@ final class RecipeLab implements AutoCloseable {
         }
     }
 
+    /** Dead-letters the pending jobs, of which there must be one or more. */
+    void deadLetterJobs() {
+        List<Job> pending = jobs.createJobQuery().list();
+        assertThat(pending).as("pending jobs").isNotEmpty();
+        pending.forEach(job -> jobs.moveJobToDeadLetterJob(job.getId()));
+    }
+
+    void retryDeadLetteredJobs() {
+        jobs.createDeadLetterJobQuery().list().forEach(job -> jobs.moveDeadLetterJobToExecutableJob(job.getId(), 3));
+        runJobs();
+    }
+
+    /** Backdates the order's current waits. */
+    void ageWaits(Duration time) {
+        lab.inbox.sql(
+                "update ACT_RU_EVENT_SUBSCR set CREATED_ = dateadd(second, -%d, CREATED_)".formatted(time.toSeconds()));
+    }
+
+    boolean isOverdue() {
+        return lab.node.pubsub.inbox().overdue(1).overdueCount() > 0;
+    }
+
+    /** Returns a variable's last value, also after the order has ended. */
+    Object variable(String name) {
+        return engine.getHistoryService()
+                .createHistoricVariableInstanceQuery()
+                .processInstanceId(instance)
+                .variableName(name)
+                .singleResult()
+                .getValue();
+    }
+
     /** Turns a timer into a pending job, and returns the job's id. */
     String makeDue(String element) {
         Job timer = jobs.createTimerJobQuery().elementId(element).singleResult();
@@ -231,10 +312,10 @@ final class RecipeLab implements AutoCloseable {
         migrateTo(model);
     }
 
-    void migrateTo(String elements) {
+    void migrateTo(String bpmn) {
         engine.getProcessMigrationService()
                 .createProcessInstanceMigrationBuilder()
-                .migrateToProcessDefinition(deploy(elements))
+                .migrateToProcessDefinition(deploy(bpmn))
                 .migrate(instance);
         awaitDeliveries();
     }
@@ -278,14 +359,23 @@ final class RecipeLab implements AutoCloseable {
     }
 
     private List<PubsubMessage> published() {
-        return lab.server.published("orders").stream().skip(sentEarlier).toList();
+        return allPublished().filter(message -> !sentEarlier.contains(message)).toList();
     }
 
-    /** Returns each sent event's field beside the order's id, such as {@code request:1}. */
+    private Stream<PubsubMessage> allPublished() {
+        return Stream.of("orders", "requests").flatMap(topic -> lab.server.published(topic).stream());
+    }
+
+    /** Returns each sent event's fields beside the order's id, such as {@code request:1}, or else the event's key. */
     List<String> sent() {
-        return published().stream()
-                .map(message -> message.getData().toStringUtf8().replaceAll("\"orderId\":\"[^\"]*\"|[{}\",]", ""))
-                .toList();
+        return published().stream().map(RecipeLab::summary).toList();
+    }
+
+    private static String summary(PubsubMessage message) {
+        String fields = message.getData()
+                .toStringUtf8()
+                .replaceAll(",\"orderId\":\"[^\"]*\"|\"orderId\":\"[^\"]*\",?|[{}\"]", "");
+        return fields.isEmpty() ? message.getAttributesOrThrow("eventType") : fields.replace(',', '&');
     }
 
     int undelivered() {

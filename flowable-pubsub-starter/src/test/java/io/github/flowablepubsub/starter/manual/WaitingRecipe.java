@@ -4,26 +4,32 @@ import static io.github.flowablepubsub.lab.Models.flow;
 
 import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Recipes;
 import java.util.List;
 
-/**
- * A waiting model of {@code docs/recipes.md} or {@code docs/sending.md}, and the messages of one order. Each model is
- * completed as its page says, and gets the manual's cancellation and a reminder at its wait.
- */
+/** A waiting model of the manual, and the messages of one order. */
 enum WaitingRecipe {
-    INSTALMENTS("a=30 b=20 c=50", ""),
-    NON_INTERRUPTING("a=30 b=20 c=50", ""),
-    GATEWAY("a=30 b=20 c=-5", ""),
-    DEADLINE("c=50", ""),
-    PARCELS("invoice", ""),
-    BOOKED_PARCELS("a=30 b=20 c=50 d=10 invoice", ""),
-    LATEST_UPDATE("u=2 u=3", ""),
-    SEQUENCE("u=1 u=2 u=3", ""),
-    REQUEST("reply=1", "request:1"),
-    SEND_AND_RECEIVE("reply=1", "request:1");
+    INSTALMENTS("cancel-order", "a=30 b=20 c=50", ""),
+    REFUND("cancel-order", "a=30", ""),
+    NON_INTERRUPTING("non-interrupting-event", "a=30 b=20 c=50", ""),
+    PARALLEL("cancel-parallel-branches", "invoice", ""),
+    GATEWAY("event-gateway", "a=30 b=20 c=-5", ""),
+    DEADLINE("deadline", "c=50", ""),
+    PARCELS("parcels", "a=30 b=20 c=50 d=10 invoice", ""),
+    UNBOOKED_PARCELS("parcels", "invoice", ""),
+    LATEST_UPDATE("updates", "u=2 u=3", ""),
+    SEQUENCE("updates", "u=1 u=2 u=3", ""),
+    REQUEST("request-and-reply", "", "invoiceRequested"),
+    REPEATED_REQUEST("request-and-reply", "", "invoiceRequested"),
+    NUMBERED_REQUEST("request-and-reply", "", "request:1&quantity:5"),
+    SEND_AND_RECEIVE("cancel-order", "reply=1", "request:1");
 
+    private static final String CANCELLED = "<endEvent id='cancelled'/>";
     private static final String ONE_DAY =
             "<timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition>";
+
+    /** The folder under {@code docs/recipes} whose events and channels the model needs. */
+    final String folder;
 
     /** What an undisturbed order books, separated by spaces; see {@link RecipeLab#booked}. */
     final String bookings;
@@ -31,37 +37,55 @@ enum WaitingRecipe {
     /** What an undisturbed order sends; see {@link RecipeLab#sent}. */
     final String events;
 
-    WaitingRecipe(String bookings, String events) {
+    WaitingRecipe(String folder, String bookings, String events) {
+        this.folder = folder;
         this.bookings = bookings;
         this.events = events;
     }
 
-    String model() {
+    /** Returns the BPMN file as the manual has it. Two of the models are only described there. */
+    String file() {
         return switch (this) {
-            case INSTALMENTS -> startAt("awaitPayment") + recipe("instalments") + boundaryEvents("awaitPayment");
-            case NON_INTERRUPTING ->
-                startAt("fulfil") + Models.userTask("fulfil") + recipe("localVariables") + boundaryEvents("fulfil");
-            case GATEWAY -> gatewayLoop();
-            case DEADLINE ->
-                startAt("awaitPayment")
-                        + recipe("deadline")
-                        + cancellation("awaitPayment").replaceAll("<endEvent.*", "")
-                        + boundaryEvents("awaitBacklog");
-            case PARCELS -> recipe("parcels") + recipe("cancelShipment") + reminder("eachParcel");
-            case BOOKED_PARCELS -> parcels() + recipe("cancelShipment") + reminder("eachParcel");
-            case LATEST_UPDATE -> recipe("version") + updateLoop("update", "accept", "version");
-            case SEQUENCE -> recipe("sequence") + updateLoop("change", "change", "applied");
-            case REQUEST ->
-                startAt("countRequest")
-                        + Manual.block("docs/sending.md", "file: request.bpmn")
-                        + book("awaitReply", "'reply', request")
-                        + boundaryEvents("awaitReply");
+            case INSTALMENTS -> read("cancellableOrder");
+            case REFUND -> read("refundableOrder");
+            case NON_INTERRUPTING -> read("payments");
+            case PARALLEL -> read("packAndPay");
+            case GATEWAY -> read("paymentsAndRefunds");
+            case DEADLINE -> read("paymentDeadline");
+            case PARCELS -> read("parcels");
+            case UNBOOKED_PARCELS -> Recipes.withStep(read("parcels"), "book", "<manualTask id='book'/>");
+            case LATEST_UPDATE -> read("latestUpdate");
+            case SEQUENCE -> read("everyUpdate");
+            case REQUEST -> read("request");
+            case REPEATED_REQUEST -> read("repeatedRequest");
+            case NUMBERED_REQUEST -> read("numberedRequest");
             case SEND_AND_RECEIVE ->
-                startAt("orderSubmitted")
-                        + numberedSendAndReceiveTask()
-                        + book("orderSubmitted", "'reply', request")
-                        + boundaryEvents("orderSubmitted");
+                Models.definitions(
+                        "ask",
+                        startAt("orderSubmitted")
+                                + numberedSendAndReceiveTask()
+                                + book("orderSubmitted", "'reply', request"));
         };
+    }
+
+    /** Returns the file with a reminder at its wait, and with the manual's cancellation if the file has none. */
+    String model() {
+        String additions =
+                switch (this) {
+                    case INSTALMENTS, PARALLEL -> reminder("awaitPayment");
+                    case REFUND -> reminder("ship");
+                    case NON_INTERRUPTING -> reminder("fulfil");
+                    case GATEWAY -> gatewayBranches();
+                    case DEADLINE ->
+                        cancellation("awaitPayment") + cancellation("awaitBacklog") + reminder("awaitBacklog");
+                    case PARCELS, UNBOOKED_PARCELS -> reminder("eachParcel");
+                    case LATEST_UPDATE -> boundaryEvents("update");
+                    case SEQUENCE -> boundaryEvents("change");
+                    case REQUEST -> reminder("awaitReply");
+                    case REPEATED_REQUEST, NUMBERED_REQUEST -> boundaryEvents("awaitReply");
+                    case SEND_AND_RECEIVE -> boundaryEvents("orderSubmitted");
+                };
+        return Recipes.with(file(), additions);
     }
 
     /** Takes a new order half-way, and leaves its jobs pending. */
@@ -71,50 +95,55 @@ enum WaitingRecipe {
                 order.pay("a", 30);
                 order.pay("b", 20);
             }
+            case REFUND -> order.pay("a", 30);
+            case PARALLEL -> {} // Both branches wait.
             case DEADLINE -> order.makeDue("deadline");
-            case PARCELS, BOOKED_PARCELS -> {
+            case PARCELS, UNBOOKED_PARCELS -> {
                 order.deliverParcel("a", 30);
                 order.deliverParcel("b", 20);
             }
-            case LATEST_UPDATE -> order.publish("orderUpdated", "{'orderId': '#', 'version': 2}");
-            case SEQUENCE -> order.publish("orderChanged", "{'orderId': '#', 'sequence': 1}");
-            case REQUEST, SEND_AND_RECEIVE -> {} // The start has created the send job.
+            case LATEST_UPDATE -> update(order, 2);
+            case SEQUENCE -> update(order, 1);
+            case REQUEST, REPEATED_REQUEST, NUMBERED_REQUEST, SEND_AND_RECEIVE -> {} // The send job is pending.
         }
     }
 
     /** Publishes the order's remaining messages. */
     void secondHalf(RecipeLab order) {
         switch (this) {
-            case INSTALMENTS, NON_INTERRUPTING, DEADLINE -> order.pay("c", 50);
+            case INSTALMENTS, NON_INTERRUPTING, PARALLEL, DEADLINE -> order.pay("c", 50);
+            case REFUND -> {} // Only the user task is left.
             case GATEWAY -> order.publish("refundIssued", "{'orderId': '#', 'reference': '#c', 'amount': 5}");
-            case PARCELS, BOOKED_PARCELS -> {
+            case PARCELS, UNBOOKED_PARCELS -> {
                 order.deliverParcel("c", 50);
                 order.deliverParcel("d", 10);
             }
-            case LATEST_UPDATE ->
-                List.of(1, 3).forEach(n -> order.publish("orderUpdated", "{'orderId': '#', 'version': " + n + "}"));
-            case SEQUENCE ->
-                List.of(3, 2).forEach(n -> order.publish("orderChanged", "{'orderId': '#', 'sequence': " + n + "}"));
-            case REQUEST, SEND_AND_RECEIVE -> order.reply(1);
+            case LATEST_UPDATE -> List.of(1, 3).forEach(number -> update(order, number));
+            case SEQUENCE -> List.of(3, 2).forEach(number -> update(order, number));
+            case REQUEST, REPEATED_REQUEST -> order.replyWithInvoice();
+            case NUMBERED_REQUEST -> order.replyWithQuote(1, 100);
+            case SEND_AND_RECEIVE -> order.reply(1);
         }
     }
 
     void cancel(RecipeLab order) {
-        if (this == PARCELS || this == BOOKED_PARCELS) {
-            order.cancelShipment();
-        } else {
-            order.cancelOrder();
+        switch (this) {
+            case PARCELS, UNBOOKED_PARCELS -> order.cancelShipment();
+            case REQUEST -> order.publish("replies", "orderCancelled", "{'orderId': '#'}");
+            default -> order.cancelOrder();
         }
     }
 
-    static String recipe(String name) {
-        return Manual.block("docs/recipes.md", "file: " + name + ".bpmn");
+    /** Publishes an update. The third closes the order. */
+    private void update(RecipeLab order, int number) {
+        order.publish(
+                this == SEQUENCE ? "orderChanged" : "orderUpdated",
+                "{'orderId': '#', '%s': %d, 'status': '%s'}"
+                        .formatted(this == SEQUENCE ? "sequence" : "version", number, number == 3 ? "closed" : "open"));
     }
 
-    /** Returns the parcels recipe with its step that books each parcel. */
-    static String parcels() {
-        String end = "</subProcess>";
-        return recipe("parcels").replace(end, Manual.block("docs/recipes.md", "xml: book-parcel") + end);
+    private String read(String name) {
+        return Recipes.read(folder + "/" + name + ".bpmn");
     }
 
     static String startAt(String activity) {
@@ -142,12 +171,19 @@ enum WaitingRecipe {
                 + Manual.block("docs/modelling.md", "xml: async-end");
     }
 
-    private static String cancellation(String wait) {
-        return recipe("cancel").replace("awaitPayment", wait).replace("\"cancel\"", "\"cancel-" + wait + "\"");
+    /** Returns a boundary event that leads to the element {@code cancelled}. */
+    static String cancellation(String wait) {
+        return """
+                <boundaryEvent id="cancel-%1$s" attachedToRef="%1$s"><extensionElements>
+                  <flowable:eventType>orderCancelled</flowable:eventType>
+                  <flowable:eventCorrelationParameter name="orderId" value="${orderId}"/>
+                </extensionElements></boundaryEvent>
+                <sequenceFlow sourceRef="cancel-%1$s" targetRef="cancelled"/>"""
+                .formatted(wait);
     }
 
     private static String boundaryEvents(String wait) {
-        return cancellation(wait) + reminder(wait);
+        return cancellation(wait) + CANCELLED + reminder(wait);
     }
 
     private static String book(String after, String arguments) {
@@ -162,17 +198,10 @@ enum WaitingRecipe {
                 .replace(end, Manual.block("docs/sending.md", "xml: request-number") + end);
     }
 
-    /** Books payments until a refund comes. The cancellation and the reminder are branches of the gateway. */
-    private static String gatewayLoop() {
-        return startAt("paymentOrRefund")
-                + recipe("gateway")
-                + book("keepPayment", "reference, paidAmount")
-                + send("sendReminder", "reminder")
+    /** Returns the cancellation and the reminder as branches of the gateway. */
+    private static String gatewayBranches() {
+        return send("sendReminder", "reminder")
                 + """
-                <sequenceFlow sourceRef="book" targetRef="paymentOrRefund"/>
-                <sequenceFlow sourceRef="keepRefund" targetRef="credit"/>
-                <serviceTask id="credit" flowable:expression="${billing.book(reference, -refundAmount)}"/>
-
                 <sequenceFlow sourceRef="paymentOrRefund" targetRef="cancel"/>
                 <intermediateCatchEvent id="cancel"><extensionElements>
                   <flowable:eventType>orderCancelled</flowable:eventType>
@@ -187,20 +216,5 @@ enum WaitingRecipe {
                 <sequenceFlow sourceRef="remind" targetRef="sendReminder"/>
                 <sequenceFlow sourceRef="sendReminder" targetRef="paymentOrRefund"/>"""
                         .formatted(ONE_DAY);
-    }
-
-    /** Books each accepted update, and ends after number 3. */
-    private static String updateLoop(String wait, String accepted, String number) {
-        return startAt(wait)
-                + book(accepted, "'u', " + number)
-                + boundaryEvents(wait)
-                + """
-                <sequenceFlow sourceRef="book" targetRef="isLast"/>
-                <exclusiveGateway id="isLast" default="again"/>
-                <sequenceFlow id="again" sourceRef="isLast" targetRef="%s"/>
-                <sequenceFlow sourceRef="isLast" targetRef="end">
-                  <conditionExpression>${%s == 3}</conditionExpression>
-                </sequenceFlow>"""
-                        .formatted(wait, number);
     }
 }

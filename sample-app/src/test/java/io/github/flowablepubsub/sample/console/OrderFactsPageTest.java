@@ -41,13 +41,6 @@ class OrderFactsPageTest extends ConsoleFixture {
             </definitions>
             """;
 
-    private static final String AROUND_RECIPE =
-            """
-            <sequenceFlow sourceRef="start" targetRef="awaitPayment"/>
-            <sequenceFlow sourceRef="book" targetRef="ship"/>
-            <userTask id="ship" name="Ship"/>
-            """;
-
     private static final String CALL =
             """
             <sequenceFlow sourceRef="start" targetRef="call"/>
@@ -114,13 +107,13 @@ class OrderFactsPageTest extends ConsoleFixture {
         app.getBean(SpringProcessEngineConfiguration.class).setEnableProcessDefinitionHistoryLevel(true);
         List.of("plain", "deduplicated")
                 .forEach(key -> server.createSubscription(key + "-sub", server.createTopic(key)));
-        String recipe = Manual.block("docs/recipes.md", "file: deadline.bpmn");
-        String instalments = "<sequenceFlow sourceRef='start' targetRef='awaitPayment'/>"
-                + Manual.block("docs/recipes.md", "file: instalments.bpmn");
+        String order = asOrder("order", "deadline/paymentDeadline.bpmn")
+                .replaceFirst("<endEvent id=\"paid\".*", "<userTask id='ship' name='Ship'/>")
+                .replace("\"paid\"", "\"ship\"");
         app.getBean(RepositoryService.class)
                 .createDeployment()
-                .addString("order.bpmn20.xml", MODEL.formatted("order", recipe + AROUND_RECIPE))
-                .addString("instalments.bpmn20.xml", MODEL.formatted("instalments", instalments))
+                .addString("order.bpmn20.xml", order)
+                .addString("instalments.bpmn20.xml", asOrder("instalments", "instalments/instalments.bpmn"))
                 .addString(
                         "checkout.bpmn20.xml", MODEL.formatted("checkout", CALL).replace("Order", "Checkout"))
                 .addString("labels.bpmn20.xml", MODEL.formatted("labels", THREE_LABELS))
@@ -399,6 +392,12 @@ class OrderFactsPageTest extends ConsoleFixture {
         browser.click(By.xpath("//summary[contains(., 'running')]"));
         assertThat(browser.textWith("Loaded at")).contains("{\n  \"id\": 9223372036854775807\n}");
         browser.wholePictures("facts-variables");
+    }
+
+    /** Returns a recipe's file with this process key, and with the name that the tests expect. */
+    private static String asOrder(String key, String file) {
+        return Manual.read("docs/recipes/" + file)
+                .replaceFirst("<process .*", "<process id='" + key + "' name='Order'>");
     }
 
     /** Flowable's own ids differ in their first part. */

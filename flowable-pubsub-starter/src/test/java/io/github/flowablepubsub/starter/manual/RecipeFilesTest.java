@@ -1,0 +1,116 @@
+package io.github.flowablepubsub.starter.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Recipes;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks that a user can copy the folders of {@code docs/recipes}, each alone or all together. */
+@Tag("extended")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RecipeFilesTest {
+    private static final String PAYMENTS = "payments.channel";
+    private static final Pattern BILLING_CALL = Pattern.compile("billing\\.(\\w+)\\((.*)\\)");
+
+    private final Lab lab = Lab.start(
+            TestDatabase.H2.create(), Map.of(), settings -> settings, engine -> engine.setCreateDiagramOnDeploy(false));
+
+    @BeforeAll
+    void createSubscriptions() {
+        for (String topic :
+                List.of("payments", "shipments", "updates", "replies", "batches", "single-orders", "placed-orders")) {
+            lab.server.createSubscription(topic + "-sub", lab.server.createTopic(topic));
+        }
+    }
+
+    @BeforeEach
+    void undeployEverything() {
+        var processes = lab.node.engine.getRepositoryService();
+        processes.createDeploymentQuery().list().forEach(left -> processes.deleteDeployment(left.getId()));
+        var events = lab.node.events();
+        events.createDeploymentQuery().list().forEach(left -> events.deleteDeployment(left.getId()));
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.github.flowablepubsub.lab.Recipes#folders")
+    void aRecipeAloneGetsNoFindingOrHint(String folder) {
+        lab.node.deployEvents(Recipes.eventsAndChannels(folder));
+        Recipes.deployModels(lab.node, folder);
+
+        assertThat(RecipeLab.errorsAndHints(lab)).isEmpty();
+    }
+
+    @Test
+    void allRecipesFitIntoOneApp() {
+        Map<String, String> files = new HashMap<>();
+        for (String folder : Recipes.folders()) {
+            Map<String, String> own = Recipes.eventsAndChannels(folder);
+            if (List.of("event-gateway", "cancel-parallel-branches").contains(folder)) {
+                own.remove(PAYMENTS); // The index names these two exceptions.
+            }
+            own.forEach((name, text) -> assertThat(files.computeIfAbsent(name, first -> text))
+                    .as("the other copies of %s/%s", folder, name)
+                    .isEqualTo(text));
+        }
+        files.put(PAYMENTS, Recipes.read("cancel-parallel-branches/" + PAYMENTS));
+
+        lab.node.deployEvents(files);
+        Recipes.folders().forEach(folder -> Recipes.deployModels(lab.node, folder));
+
+        assertThat(RecipeLab.errorsAndHints(lab)).isEmpty();
+        assertThat(lab.node
+                        .engine
+                        .getRepositoryService()
+                        .createProcessDefinitionQuery()
+                        .latestVersion()
+                        .count())
+                .as("distinct process ids")
+                .isEqualTo(allModels().count());
+    }
+
+    @Test
+    void theBeanCompiles_andHasTheMethodsThatTheModelsCall(@TempDir Path classes) throws Exception {
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-d", classes.toString(), "../docs/recipes/Billing.java"))
+                .isZero();
+        List<String> calls = allModels()
+                .flatMap(model -> BILLING_CALL.matcher(model).results())
+                .map(call -> call.group(1) + "/" + call.group(2).split(",", -1).length)
+                .toList();
+
+        try (var loader = new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
+            assertThat(loader.loadClass("com.example.orders.Billing").getDeclaredMethods())
+                    .filteredOn(method -> !method.isSynthetic())
+                    .extracting(method -> method.getName() + "/" + method.getParameterCount())
+                    .hasSameElementsAs(calls);
+        }
+    }
+
+    private static Stream<String> allModels() {
+        return Recipes.folders().stream().flatMap(folder -> Recipes.models(folder).values().stream());
+    }
+}
