@@ -38,7 +38,7 @@ record GatewayRules(Deployed deployed, Model model) {
                         String.join(" ", wrongValues),
                         "Name each variable like its field, read a shared field on every branch whose event has it,"
                                 + " and copy the values that must last in a step after the branch; see"
-                                + " docs/recipes.md#wait-for-one-of-several-messages."));
+                                + " docs/recipes/event-gateway.md."));
     }
 
     /** Returns the receiver's event if it comes from Pub/Sub, and no expression or bean decides its fields. */

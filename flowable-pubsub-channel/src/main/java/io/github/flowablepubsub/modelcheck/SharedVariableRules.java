@@ -20,8 +20,8 @@ record SharedVariableRules(Deployed deployed, Model model) {
                 : "All tokens of the parallel multi-instance sub-process " + shared.subProcess();
         String fix = shared.subProcess() == null
                 ? "Copy each value to a local variable on the event's outgoing flow; see"
-                        + " docs/recipes.md#with-a-non-interrupting-event."
-                : "Declare a dataObject for each variable in the sub-process; see docs/recipes.md#one-wait-per-parcel.";
+                        + " docs/recipes/non-interrupting-event.md."
+                : "Declare a dataObject for each variable in the sub-process; see docs/recipes/parcels.md.";
         return model.origin()
                 .problem(
                         Severity.HINT,

@@ -14,7 +14,7 @@ public interface MappingAdvice {
     String SHARED = "mapping";
 
     /** The advice for a message that has several items where the channel expects one event. */
-    String SPLIT = "to read each item, see docs/recipes.md#one-message-with-many-orders";
+    String SPLIT = "to read each item, see docs/recipes/batch.md";
 
     /** Returns the channel file section in which the user should set {@code root} for this event. */
     default String sectionOfRoot() {

@@ -79,7 +79,7 @@ class GatewayRulesTest extends SharedShop {
         assertThat(shop.hints()).singleElement().satisfies(hint -> {
             assertThat(hint.ignoreEntry()).isEqualTo(ENTRY);
             assertThat(hint.consequence()).isEqualTo(consequence);
-            assertThat(hint.fix()).contains("docs/recipes.md#wait-for-one-of-several-messages");
+            assertThat(hint.fix()).contains("docs/recipes/event-gateway.md");
         });
     }
 

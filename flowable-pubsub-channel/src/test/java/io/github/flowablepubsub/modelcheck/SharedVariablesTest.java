@@ -183,12 +183,12 @@ class SharedVariablesTest extends SharedShop {
                         "SHARED_VARIABLE in order.bpmn, at wait: All tokens of the parallel multi-instance sub-process"
                                 + " parcels seem to write the same variables amount, arrived. Step book runs later, and may read"
                                 + " another message's value. Declare a dataObject for each variable in the sub-process; see"
-                                + " docs/recipes.md#one-wait-per-parcel.");
+                                + " docs/recipes/parcels.md.");
         assertThat(hints(boundary(THEN_BOOK)))
                 .singleElement()
                 .asString()
                 .contains("All messages of this non-interrupting event seem to write the same variable amount.")
-                .endsWith("docs/recipes.md#with-a-non-interrupting-event.");
+                .endsWith("docs/recipes/non-interrupting-event.md.");
     }
 
     @Test

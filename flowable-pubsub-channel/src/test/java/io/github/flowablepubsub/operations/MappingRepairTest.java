@@ -187,7 +187,8 @@ class MappingRepairTest {
         InboxMessage several =
                 message(publish("batch", "{'orders': [{'auftragId': 'I-1'}, {'auftragId': 'I-2'}]}"), "DONE");
 
-        assertThat(Reason.withoutPayload(several.reason(), several.error())).contains("/orders/0", "docs/recipes.md");
+        assertThat(Reason.withoutPayload(several.reason(), several.error()))
+                .contains("/orders/0", "docs/recipes/batch.md");
         assertThat(operator.diagnose(several.id()).orElseThrow().nextStep()).contains("/orders/0");
         assertThat(message(publish("batch", "{'orders': [{'auftragId': 'I-3'}]}"), "DONE")
                         .error())

@@ -184,7 +184,7 @@ class SilentLossTest {
             assertThat(channel.read(body).text()).isEqualTo("{k=1, a=2}");
             channel.read(body);
 
-            assertThat(warnings(log)).hasSize(expected).allMatch(line -> line.contains("docs/recipes.md"));
+            assertThat(warnings(log)).hasSize(expected).allMatch(line -> line.contains("docs/recipes/batch.md"));
         }
     }
 
@@ -280,7 +280,9 @@ class SilentLossTest {
     void theErrorForABodyWithSeveralEventsPointsToTheDocumentation(String body) {
         var channel = channel("k:string:key", "'mapping': {'required': ['k']}", body);
 
-        assertThat(channel.read(body).problem()).contains("docs/recipes.md").doesNotContain("mapping.");
+        assertThat(channel.read(body).problem())
+                .contains("docs/recipes/batch.md")
+                .doesNotContain("mapping.");
     }
 
     @ParameterizedTest
