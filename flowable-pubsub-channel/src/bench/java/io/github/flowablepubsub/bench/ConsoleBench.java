@@ -116,7 +116,7 @@ final class ConsoleBench {
                 () -> inbox.failedJobsOf(group, PAGE).retryable().size());
     }
 
-    private void measurePeriodicCheck(Node node) {
+    private void measurePeriodicCheck(Node node) throws SQLException {
         EventPublisher events = new EventPublisher(List.of(), Measures.NONE);
         InstanceMonitor monitor = new InstanceMonitor(node.transactions(), node.channels(), events);
         Bench.quiet(InstanceMonitor.class.getPackageName(), Level.ERROR);
@@ -125,6 +125,8 @@ final class ConsoleBench {
             return monitor.status().jobBacklog().late();
         });
         measure("check for instances without a token", monitor::checkTokens);
+        ConsoleData.addJoins(node, db);
+        measure("the same check, each instance with a token at a join", monitor::checkTokens);
         events.close();
     }
 

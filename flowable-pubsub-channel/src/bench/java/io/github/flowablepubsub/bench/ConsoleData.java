@@ -26,9 +26,9 @@ final class ConsoleData {
 
     private static final String EXECUTIONS =
             """
-            insert into ACT_RU_EXECUTION (ID_, REV_, PROC_INST_ID_, PARENT_ID_, BUSINESS_KEY_, PROC_DEF_ID_, START_TIME_, ROOT_PROC_INST_ID_, ACT_ID_, SUSPENSION_STATE_)
+            insert into ACT_RU_EXECUTION (ID_, REV_, PROC_INST_ID_, PARENT_ID_, BUSINESS_KEY_, PROC_DEF_ID_, START_TIME_, ROOT_PROC_INST_ID_, ACT_ID_, SUSPENSION_STATE_, IS_ACTIVE_)
             select md5(kind || g)::uuid::text, 1, %1$s, case kind when 'e' then %1$s end, case kind when 'i' then 'Order ' || g end, d.ID_, now(), %1$s,
-              case kind when 'e' then %2$s end, 1
+              case kind when 'e' then %2$s end, 1, true
             from ACT_RE_PROCDEF d, unnest(array['i', 'e']) kind,
             """
                     .formatted(INSTANCE, ACTIVITY);
@@ -137,6 +137,13 @@ final class ConsoleData {
             """
                     .formatted(TOKEN, INSTANCE);
 
+    private static final String TOKENS_AT_JOIN =
+            """
+            insert into ACT_RU_EXECUTION (ID_, REV_, PROC_INST_ID_, PARENT_ID_, PROC_DEF_ID_, ACT_ID_, IS_ACTIVE_, SUSPENSION_STATE_)
+            select gen_random_uuid(), 1, %1$s, %1$s, (select ID_ from ACT_RE_PROCDEF where KEY_ = 'joining'), 'join', false, 1 from
+            """
+                    .formatted(INSTANCE);
+
     private ConsoleData() {}
 
     /**
@@ -162,6 +169,23 @@ final class ConsoleData {
                 FUTURE_TIMERS + series,
                 LATE_JOBS + series + " where mod(g, 20) = 0",
                 "vacuum analyze");
+    }
+
+    /** Gives each instance a second token, which waits at a parallel join. Strands the first hundred instances there. */
+    static void addJoins(Node node, Db db) throws SQLException {
+        String model = Models.PROCESS.replace(
+                "<process id=\"auftrag\">", "<process id='joining'><parallelGateway id='join'/>");
+        node.engine
+                .getRepositoryService()
+                .createDeployment()
+                .addString("joining.bpmn20.xml", model)
+                .deploy();
+        int instances = (int) db.number("select count(*) from ACT_RU_EXECUTION where PARENT_ID_ is null");
+        db.sql(
+                "set session_replication_role = replica",
+                TOKENS_AT_JOIN + db.series(1, instances),
+                "delete from ACT_RU_EXECUTION where ID_ in (select " + TOKEN + " from " + db.series(1, 100) + ")",
+                "vacuum analyze ACT_RU_EXECUTION");
     }
 
     /** Adds only the waiting instances, with or without event subscriptions. */
