@@ -514,7 +514,7 @@ class DoubleBookingPageTest extends ConsoleFixture {
 
         show("/", "Infrastructure failed");
 
-        assertThat(texts(".counts li:not(:has([href]))")).containsExactly("2 Failing");
+        assertThat(texts(".counts li:not(:has([href]))")).containsExactly("2 Failing", "0 Stranded");
     }
 
     @Test
