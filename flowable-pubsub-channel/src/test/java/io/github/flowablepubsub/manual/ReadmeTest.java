@@ -112,13 +112,15 @@ class ReadmeTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', pom.xml",
-        "src/main/resources/processes/, order.bpmn20.xml",
-        "src/main/java/com/example/orders/, Application.java"
+        "README.md, src/main/resources/processes/, order.bpmn20.xml",
+        "quick-start/README.md, '', pom.xml",
+        "quick-start/README.md, src/main/resources/processes/, order.bpmn20.xml",
+        "quick-start/README.md, src/main/java/com/example/orders/, Application.java"
     })
-    void theReadmesPomBpmnAndJavaSnippetsMatchTheQuickStartFiles(String folder, String name) throws IOException {
+    void theReadmesPomBpmnAndJavaSnippetsMatchTheQuickStartFiles(String readme, String folder, String name)
+            throws IOException {
         assertThat(squeezed(Manual.read("quick-start/" + folder + name)))
-                .contains(squeezed(Manual.block("quick-start/README.md", "file: " + name)));
+                .contains(squeezed(Manual.block(readme, "file: " + name)));
     }
 
     @ParameterizedTest
