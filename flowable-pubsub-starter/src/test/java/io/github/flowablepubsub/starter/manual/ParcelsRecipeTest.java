@@ -7,7 +7,6 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Recipes;
 import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.testdb.TestDatabase;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +33,7 @@ class ParcelsRecipeTest {
             TestDatabase.POSTGRES.create(),
             Map.of("billing", new Billing(invoiced, booked, billingHangs)),
             settings -> settings,
-            // A job that finds its instance locked would otherwise wait for ten seconds.
-            engine -> engine.getAsyncExecutorConfiguration().setDefaultAsyncJobAcquireWaitTime(Duration.ofMillis(200)));
+            engine -> engine.setAsyncExecutorActivate(false));
 
     /** Simulates an external billing system, whose calls a rollback does not undo. */
     public record Billing(List<String> invoiced, List<String> booked, AtomicBoolean hangs) {
@@ -57,6 +55,14 @@ class ParcelsRecipeTest {
     void deployEvents() {
         lab.server.createSubscription("shipments-sub", lab.server.createTopic("shipments"));
         lab.node.deployEvents(Recipes.eventsAndChannels("parcels"));
+    }
+
+    /** By default, a job that finds its instance locked would wait for ten seconds. */
+    @BeforeAll
+    void startExecutor() {
+        var executor = lab.node.engine.getProcessEngineConfiguration().getAsyncExecutor();
+        executor.setDefaultAsyncJobAcquireWaitTimeInMillis(200);
+        executor.start();
     }
 
     @BeforeEach
