@@ -2,11 +2,13 @@ package io.github.flowablepubsub.wakeup;
 
 import com.google.common.cache.CacheBuilder;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.InboxEvent.DoubleSubscription;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.EngineMapper.MatchKey;
@@ -76,13 +78,15 @@ public final class DoubleSubscriptions {
 
     private void check(String eventKey, Set<String> configurations) {
         try {
-            Set<Cardinality> cardinalities = channels.all().stream()
+            List<ChannelConfig> sources = channels.all().stream()
                     .map(RegisteredChannel::config)
                     .filter(channel -> channel.mayBring(eventKey))
+                    .toList();
+            Set<Cardinality> cardinalities = sources.stream()
                     .map(channel -> channel.policy(eventKey).cardinality())
                     .filter(cardinality -> cardinality != Cardinality.ALL)
                     .collect(Collectors.toSet());
-            if (!cardinalities.isEmpty()) {
+            if (!cardinalities.isEmpty() && !isDeclaredForAll(eventKey, sources)) {
                 boolean one = cardinalities.contains(Cardinality.ONE);
                 transactions
                         .call(session -> session.engine().shared(eventKey, configurations))
@@ -98,6 +102,15 @@ public final class DoubleSubscriptions {
                     Texts.printable(eventKey),
                     DatabaseFailures.summary(e));
         }
+    }
+
+    /** Returns whether the channels that name this event all allow any number of receivers. A channel that detects its events could bring any event, so its default does not count against theirs. */
+    private static boolean isDeclaredForAll(String eventKey, List<ChannelConfig> sources) {
+        List<ChannelConfig> naming = sources.stream()
+                .filter(channel -> channel.namesEvent(eventKey)
+                        || channel.policy().events().containsKey(Keys.indexed(eventKey)))
+                .toList();
+        return !naming.isEmpty() && naming.stream().allMatch(channel -> channel.isBroadcast(eventKey));
     }
 
     private void check(String eventKey, String configuration, boolean one) {

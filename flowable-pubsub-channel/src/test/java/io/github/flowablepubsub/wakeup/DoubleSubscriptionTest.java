@@ -9,6 +9,7 @@ import io.github.flowablepubsub.events.FlowablePubSubEvent;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.events.InboxEvent.DoubleSubscription;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.lab.ChannelCleanup;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests that a second event subscription with the same event and correlation key is reported as soon as it is
@@ -45,6 +47,9 @@ class DoubleSubscriptionTest {
     private final LogLines log = new LogLines();
     private final Lab lab =
             Lab.start(TestDatabase.POSTGRES.create(), Map.of(), settings -> settings.setListeners(List.of(heard::add)));
+
+    @RegisterExtension
+    final ChannelCleanup cleanup = new ChannelCleanup(() -> lab);
 
     @BeforeAll
     void start() {
@@ -180,6 +185,20 @@ class DoubleSubscriptionTest {
         }
         awaitAllChecked("after-loop");
         assertThat(of(instance)).isEmpty();
+    }
+
+    @Test
+    void anotherChannelCountsAgainstCardinalityAllOnlyIfItNamesTheEvent() {
+        lab.channel("unrelated", "{}", "{\"jsonField\": \"type\"}");
+        String intended = lab.startOrder("all-wait", "intended");
+        lab.startOrder("all-wait", "intended");
+        awaitAllChecked("afterwards-intended");
+        assertThat(of(intended)).isEmpty();
+
+        lab.channel("naming", "{}", "{\"fixedValue\": \"all\"}");
+        lab.startOrder("all-wait", "ambiguous");
+        assertThat(await(lab.startOrder("all-wait", "ambiguous")).subscriptions())
+                .hasSize(2);
     }
 
     @Test
