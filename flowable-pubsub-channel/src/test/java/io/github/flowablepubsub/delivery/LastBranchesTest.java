@@ -180,8 +180,9 @@ class LastBranchesTest {
     }
 
     /** The branch ends in a new execution, and leaves a new event scope behind for its compensation. */
-    @Test
-    void aCompletedSubProcessThatCanBeCompensatedIsNoToken() {
+    @ParameterizedTest
+    @ValueSource(strings = {"aStep", "bStep"})
+    void aCompletedSubProcessThatCanBeCompensatedIsNoToken(String after) {
         assertGoesOnWith(
                 """
                 <subProcess id="booking">
@@ -194,9 +195,9 @@ class LastBranchesTest {
                   <serviceTask id="refund" isForCompensation="true" flowable:expression="${true}"/>
                   <association id="undoing" sourceRef="undo" targetRef="refund" associationDirection="One"/>
                 </subProcess>
-                <endEvent id="bEnd"/>
+                <endEvent id="done"/>
                 """
-                        + Bpmn.path("bStep", "booking", "bEnd"));
+                        + Bpmn.path(after, "booking", "done"));
     }
 
     private void assertGoesOnWith(String moreElements) {
