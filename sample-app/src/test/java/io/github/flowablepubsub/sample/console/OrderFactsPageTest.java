@@ -354,7 +354,8 @@ class OrderFactsPageTest extends ConsoleFixture {
         assertThat(texts("dialog .notice")).singleElement().asString().endsWith(reached);
         press("Cancel");
 
-        assertThat(show("/" + unreadable, "Delivery attempts")).contains(reached);
+        show("/" + unreadable, "Delivery attempts");
+        assertThat(texts(".copies > *").get(1)).contains("(row " + delivered + ")", "Reached Order B-2 (cancelled)");
         previewEdit(body("B-2", "30"));
         soon().untilAsserted(() -> assertThat(texts("dialog .preview p")).contains(reached));
         browser.wholePictures("facts-edit");
