@@ -5,6 +5,7 @@ import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.operations.FailedJob;
+import io.github.flowablepubsub.operations.ModelVersion;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.store.InboxSession;
@@ -209,6 +210,8 @@ final class TimelineBuilder {
         Map<String, String> names = Definitions.names(
                 session,
                 instances.values().stream().map(InstanceRow::definition).toList());
+        Map<String, ModelVersion> versions =
+                ModelVersions.byDefinition(session.instances(), instances.values(), InstanceRow::definition);
         return instances.values().stream()
                 .map(row -> new Timeline.Instance(
                         row.id(),
@@ -224,7 +227,8 @@ final class TimelineBuilder {
                         row.tenantId(),
                         row.ended() == null ? addPositions(row) : List.of(),
                         row.ended() == null ? null : Endings.find(session, definitions, row),
-                        areStepsUnknown(row)))
+                        areStepsUnknown(row),
+                        row.ended() == null ? versions.get(row.definition()) : null))
                 .toList();
     }
 

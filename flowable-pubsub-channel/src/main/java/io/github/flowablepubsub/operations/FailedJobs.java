@@ -44,9 +44,22 @@ public record FailedJobs(Counts counts, List<Group> groups, int groupCount, bool
      * @param tenant empty if the process has none
      * @param example the group's first job
      * @param since the creation time of the group's oldest job; null if it is not known
+     * @param versions the model versions that the jobs' instances run, in ascending order
      */
     public record Group(
-            String id, String process, String tenant, FailedJob example, Counts counts, @Nullable Instant since) {
+            String id,
+            String process,
+            String tenant,
+            FailedJob example,
+            Counts counts,
+            @Nullable Instant since,
+            List<ModelVersion> versions) {
+
+        /** Creates a group without versions. */
+        public Group(
+                String id, String process, String tenant, FailedJob example, Counts counts, @Nullable Instant since) {
+            this(id, process, tenant, example, counts, since, List.of());
+        }
 
         /** Creates a group whose age is not known. */
         public Group(String id, String process, String tenant, FailedJob example, Counts counts) {
@@ -61,8 +74,19 @@ public record FailedJobs(Counts counts, List<Group> groups, int groupCount, bool
      * @param keys the business key or correlation key of each job's instance, by instance id; instances without a known
      *     key are omitted
      * @param retryable ids of all of the group's jobs that can be retried now
+     * @param versions the model version of each listed job's instance, by instance id
      */
-    public record Members(List<FailedJob> jobs, Map<String, String> keys, List<String> retryable) {}
+    public record Members(
+            List<FailedJob> jobs,
+            Map<String, String> keys,
+            List<String> retryable,
+            Map<String, ModelVersion> versions) {
+
+        /** Creates the jobs of a group without versions. */
+        public Members(List<FailedJob> jobs, Map<String, String> keys, List<String> retryable) {
+            this(jobs, keys, retryable, Map.of());
+        }
+    }
 
     /**
      * The result of a bulk retry.

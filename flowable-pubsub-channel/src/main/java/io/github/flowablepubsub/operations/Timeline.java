@@ -192,6 +192,7 @@ public record Timeline(
      *     not show the end
      * @param stepsUnknown whether the engine keeps no activity history for this process instance, so that the timeline
      *     may lack its steps; false for a case
+     * @param version the model version that the instance runs; null if the instance has ended
      */
     public record Instance(
             String id,
@@ -207,7 +208,42 @@ public record Timeline(
             String tenant,
             List<Position> positions,
             @Nullable Ending ending,
-            boolean stepsUnknown) {
+            boolean stepsUnknown,
+            @Nullable ModelVersion version) {
+
+        /** Creates an instance without a version. */
+        public Instance(
+                String id,
+                String definition,
+                @Nullable String businessKey,
+                @Nullable Instant started,
+                @Nullable Instant ended,
+                String name,
+                @Nullable String correlationKey,
+                @Nullable String caller,
+                Map<String, String> activityNames,
+                Status status,
+                String tenant,
+                List<Position> positions,
+                @Nullable Ending ending,
+                boolean stepsUnknown) {
+            this(
+                    id,
+                    definition,
+                    businessKey,
+                    started,
+                    ended,
+                    name,
+                    correlationKey,
+                    caller,
+                    activityNames,
+                    status,
+                    tenant,
+                    positions,
+                    ending,
+                    stepsUnknown,
+                    null);
+        }
 
         /** Creates an instance with {@code stepsUnknown} set to false. */
         public Instance(

@@ -12,6 +12,7 @@ import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.InstanceVariables.Variable;
 import io.github.flowablepubsub.operations.LateJobs;
+import io.github.flowablepubsub.operations.ModelVersion;
 import io.github.flowablepubsub.operations.PendingJob;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Timeline;
@@ -44,6 +45,28 @@ class CaseOrdersTest {
                     .anyMatch(entry -> entry instanceof Timeline.Delivered delivered
                             && delivered.instance().equals(instance)
                             && wait.activity().equals(delivered.activity()));
+        }
+    }
+
+    @Test
+    void theVersionOfACaseFollowsItsMigration_andIgnoresAProcessWithItsKey() {
+        try (CaseLab lab = new CaseLab(Map.of())) {
+            deployChannels(lab, "{}");
+            String model = CaseTest.waiting("delivery", "orderCompleted", "<humanTask id=\"afterwards\"/>");
+            lab.deployCase(model);
+            lab.deployCase(model);
+            for (int version = 1; version <= 3; version++) {
+                lab.node.deployProcess(Models.chain("delivery", "<receiveTask id=\"sign\"/>"));
+            }
+            String instance = lab.startCase("delivery", "A-1");
+            PubSubInboxService inbox = lab.node.pubsub.inbox();
+            await().until(() -> inbox.waiting(10).total() == 1);
+            assertThat(inbox.waiting(10).versions()).containsEntry(instance, new ModelVersion(2, 2));
+
+            lab.migrate(instance, "delivery");
+
+            assertThat(inbox.search(instance).instances().get(0).version()).isEqualTo(new ModelVersion(1, 2));
+            assertThat(inbox.waiting(10).versions()).containsEntry(instance, new ModelVersion(1, 2));
         }
     }
 

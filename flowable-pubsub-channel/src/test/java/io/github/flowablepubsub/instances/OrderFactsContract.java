@@ -14,6 +14,7 @@ abstract class OrderFactsContract
                 DeliveryTimesContract,
                 EndingTimersContract,
                 WaitMessagesContract,
+                ModelVersionsContract,
                 CopySearchContract {
     private Lab lab;
 

@@ -72,7 +72,8 @@ record InstanceResource(PubSubInboxService service, boolean showPayload) {
                                 group.tenant(),
                                 shown(group.example()),
                                 group.counts(),
-                                group.since()))
+                                group.since(),
+                                group.versions()))
                         .toList(),
                 jobs.groupCount(),
                 jobs.complete());
@@ -81,7 +82,10 @@ record InstanceResource(PubSubInboxService service, boolean showPayload) {
     FailedJobs.Members failedJobsOf(String group, int limit) {
         FailedJobs.Members members = service.failedJobsOf(group, limit);
         return new FailedJobs.Members(
-                members.jobs().stream().map(this::shown).toList(), members.keys(), members.retryable());
+                members.jobs().stream().map(this::shown).toList(),
+                members.keys(),
+                members.retryable(),
+                members.versions());
     }
 
     private FailedJob shown(FailedJob job) {

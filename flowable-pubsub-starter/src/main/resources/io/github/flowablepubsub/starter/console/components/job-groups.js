@@ -6,6 +6,7 @@ import { count } from "../text/phrases.js";
 import { el } from "./dom.js";
 import { advise, exceptionName } from "./elements.js";
 import { JOB_STATES } from "./job-cards.js";
+import { showOlderVersion } from "./model-version.js";
 import { bulkButton } from "./problem-table.js";
 
 const LISTED = 50;
@@ -18,7 +19,7 @@ const LISTED = 50;
  */
 export function jobProblems({ groups }, button, retryGroup) {
   return groups.map((group) => {
-    const { id, process, tenant, example, counts, since } = group;
+    const { id, process, tenant, example, counts, since, versions } = group;
     const total = counts.deadLettered + counts.failing;
     const name = `${stepOf(example)} in ${process}`;
     const mixed = counts.deadLettered > 0 && counts.failing > 0;
@@ -30,7 +31,7 @@ export function jobProblems({ groups }, button, retryGroup) {
       name,
       what: `Failed job: ${mixed ? states : state}`,
       cause: causeOf(example),
-      where: [stepOf(example), tenant ? `${process} of ${tenant}` : process],
+      where: [stepOf(example), [tenant ? `${process} of ${tenant}` : process, showOlderVersion(...versions)]],
       since,
       details: async () => showMembers(await get("/jobs/group" + query({ q: id, limit: LISTED })), total, button),
       action: session.mayRetryJobs && advise(bulkButton("Retry", name, () => retryGroup(group))),
@@ -48,12 +49,12 @@ function causeOf({ error, cause = error, exception }) {
  * @param {number} total
  * @param {ActionButton} button
  */
-function showMembers({ jobs, keys }, total, button) {
+function showMembers({ jobs, keys, versions }, total, button) {
   const items = jobs.map((job) =>
     el(
       "li",
       {},
-      orderLink(job.instance, keys[job.instance]),
+      el("span", {}, orderLink(job.instance, keys[job.instance]), showOlderVersion(versions[job.instance])),
       el(
         "span",
         { class: "small" },

@@ -4,18 +4,19 @@ import { orderLink } from "../text/links.js";
 import { count, time } from "../text/phrases.js";
 import { el } from "./dom.js";
 import { code, table, timeAndAge } from "./elements.js";
+import { showOlderVersion } from "./model-version.js";
 
 /**
  * @param {string} label
- * @param {Wait[]} waits
+ * @param {Waits} waits
  */
-export function showWaits(label, waits) {
+export function showWaits(label, { instances, versions }) {
   // Tokens of one instance that wait for the same message at the same activity share a row.
-  const same = Map.groupBy(waits, ({ instance, activity, event, correlationKey }) =>
+  const same = Map.groupBy(instances, ({ instance, activity, event, correlationKey }) =>
     JSON.stringify([instance, activity, event, correlationKey]),
   );
   const rows = [...same.values()].map(([wait, ...more]) => [
-    showInstance(wait),
+    [showInstance(wait), showOlderVersion(versions[wait.instance])],
     wait.event,
     [
       wait.activityName ?? wait.activity,

@@ -4,6 +4,7 @@ import { get } from "../api/requests.js";
 import { el, nodes } from "../components/dom.js";
 import { table } from "../components/elements.js";
 import { errorText } from "../components/loading.js";
+import { showOlderVersion } from "../components/model-version.js";
 import { statusLabel } from "../text/labels.js";
 import { orderLink, query } from "../text/links.js";
 import { count } from "../text/phrases.js";
@@ -41,6 +42,7 @@ export async function loadDiagram(instance, timeline, order) {
     "figcaption",
     {},
     el("b", {}, name),
+    showOlderVersion(instance.version),
     status,
     key !== order.key && ` ${keyText(key)}`,
     caller && [", called by ", order.link(caller.id)],

@@ -35,7 +35,7 @@ export default function waitingView(view, parameters) {
       : [
           !parameters.after && showGroups(waits.groups, filter),
           el("h3", {}, "Longest-waiting first"),
-          showWaits("Waiting instances", waits.instances),
+          showWaits("Waiting instances", waits),
         ],
     showPages(PATH, filter, { after: parameters.after, next: waits.next }, ["First page", "Next page"]),
   ]);

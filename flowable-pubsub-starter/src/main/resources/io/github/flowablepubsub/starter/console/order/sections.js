@@ -4,6 +4,7 @@ import { keyText } from "../api/key-texts.js";
 import { el } from "../components/dom.js";
 import { table } from "../components/elements.js";
 import { showFailedJobs, showSends } from "../components/job-cards.js";
+import { showOlderVersion } from "../components/model-version.js";
 import { orderOf } from "../diagnosis/order.js";
 import { loadDiagram } from "../diagram/diagram.js";
 import { statusLabel } from "../text/labels.js";
@@ -73,6 +74,7 @@ function showInstances(instances, order) {
     return [
       [
         orderLink(id, name + order.idSuffix(id)),
+        showOlderVersion(instance.version),
         caller && el("span", { class: "called" }, ` called by ${caller.name}`, order.idSuffix(caller.id)),
       ],
       [...new Set([businessKey, correlationKey])].flatMap((key) => (key ? keyText(key) : [])).join(", ") ||

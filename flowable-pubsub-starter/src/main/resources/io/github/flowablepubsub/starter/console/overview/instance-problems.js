@@ -22,7 +22,7 @@ export function overdueProblems({ groups }) {
     const details = async () =>
       showWaits(
         `Overdue at ${activityOf(group)}`,
-        (await get("/instances/overdue" + query({ process, activity, event, limit: UNFOLDED }))).instances,
+        await get("/instances/overdue" + query({ process, activity, event, limit: UNFOLDED })),
       );
     return {
       severity: "STALLED",
