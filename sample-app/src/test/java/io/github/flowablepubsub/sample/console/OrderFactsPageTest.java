@@ -395,10 +395,11 @@ class OrderFactsPageTest extends ConsoleFixture {
         browser.wholePictures("facts-variables");
     }
 
-    /** Returns a recipe's file with this process key, and with the name that the tests expect. */
+    /** Returns a recipe's file with this key. Only the process is named "Order", as the tests expect. */
     private static String asOrder(String key, String file) {
         return Manual.read("docs/recipes/" + file)
-                .replaceFirst("<process .*", "<process id='" + key + "' name='Order'>");
+                .replaceFirst("<process .*", "<process id='" + key + "' name='Order'>")
+                .replace("Order placed", "Placed");
     }
 
     /** Flowable's own ids differ in their first part. */
