@@ -7,10 +7,17 @@ import ch.qos.logback.classic.Logger;
 import io.github.flowablepubsub.cancellation.JobChanges.Work;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.events.Measures;
+import io.github.flowablepubsub.lab.Instances;
+import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +61,30 @@ class CancellationReporterTest {
                     .contains("i12");
         } finally {
             documented.setLevel(null);
+        }
+    }
+
+    @Test
+    void aStoppingNodeLogsItsSummary() {
+        try (Lab lab = Lab.start(
+                        TestDatabase.H2.create(),
+                        Map.of(),
+                        settings -> settings.setSweepInterval(Duration.ofHours(1)),
+                        engine -> engine.setAsyncExecutorActivate(false));
+                LogLines log = new LogLines()) {
+            lab.node.deployEvents(Map.of("out.channel", Models.outbound("out", "{}")));
+            lab.node.deployProcess(Models.chain("order", Models.sendTask("announce", "orderCompleted", "out", "")));
+            List<String> instances = IntStream.range(0, 11)
+                    .mapToObj(n -> lab.startOrder("order", "A-" + n))
+                    .toList();
+            Instances.deleteAll(lab.node.engine);
+
+            lab.node.pubsub.stop();
+
+            assertThat(log.about("announce").stream()
+                            .filter(line -> line.startsWith("WARN"))
+                            .flatMap(line -> Stream.of(line.split("[ ,.]+"))))
+                    .containsAll(instances);
         }
     }
 

@@ -2,10 +2,13 @@ package io.github.flowablepubsub.starter.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.engine.RuntimeInternals;
+import io.github.flowablepubsub.lab.LogLines;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,6 +70,36 @@ class InterruptedRecipesTest {
         finish(recipe, Executor.IDLE);
 
         assertCompleted(recipe.bookings, recipe.events);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anOrderIsNeverReportedAsStranded_andLosesNoJob(WaitingRecipe recipe) {
+        assertNoAlert(recipe, recipe.file(), recipe::secondHalf);
+    }
+
+    /** Cancelling a send-and-receive task does delete its pending send. */
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SEND_AND_RECEIVE")
+    void aCancelledOrderIsNeverReportedAsStranded_andLosesNoJob(WaitingRecipe recipe) {
+        assertNoAlert(recipe, recipe.model(), recipe::cancel);
+    }
+
+    private static void assertNoAlert(WaitingRecipe recipe, String bpmn, Consumer<RecipeLab> rest) {
+        Runnable notStranded = () -> assertThat(RuntimeInternals.countWithoutToken(order.lab.node.pubsub))
+                .isZero();
+        order.start(recipe, bpmn);
+        try (LogLines log = new LogLines()) {
+            recipe.firstHalf(order);
+            notStranded.run();
+            rest.accept(order);
+            order.runJobs(notStranded);
+            order.completeUserTasks();
+            order.runJobs(notStranded);
+
+            assertThat(log.about("#a-job-was-cancelled")).isEmpty();
+        }
+        assertThat(order.undelivered()).isZero();
     }
 
     /** The next three tests have the cells in which a migration does change something. */

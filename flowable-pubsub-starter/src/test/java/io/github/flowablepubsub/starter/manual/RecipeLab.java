@@ -251,11 +251,18 @@ final class RecipeLab implements AutoCloseable {
 
     /** Runs jobs until none is left. A job's exception reaches the caller. */
     void runJobs() {
+        runJobs(() -> {});
+    }
+
+    /** Runs jobs until none is left, and calls {@code check} before the first job and after each. */
+    void runJobs(Runnable check) {
+        check.run();
         var pending = jobs.createJobQuery().orderByJobCreateTime().asc();
         for (int run = 0; pending.count() > 0; run++) {
             assertThat(run).as("jobs of one order").isLessThan(100);
             jobs.executeJob(pending.list().get(0).getId());
             awaitDeliveries();
+            check.run();
         }
     }
 
