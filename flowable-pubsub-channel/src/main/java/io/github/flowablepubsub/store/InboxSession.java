@@ -150,30 +150,7 @@ public final class InboxSession {
      * @return whether this transaction has the lock
      */
     public boolean lockInstanceIfFree(String instance) {
-        InstanceLockMapper locks = session.getCustomMapper(InstanceLockMapper.class);
-        boolean free = true;
-        locks.setSavepoint();
-        try {
-            locks.tryLock(instance);
-        } catch (RuntimeException failure) {
-            if (!InstanceLockMapper.isLockedElsewhere(failure)) {
-                throw failure;
-            }
-            recoverFrom(failure, locks);
-            free = false;
-        }
-        locks.releaseSavepoint();
-        return free;
-    }
-
-    /** Rethrows the failure if it has ended the whole transaction, as a deadlock does on MySQL. */
-    private static void recoverFrom(RuntimeException failure, InstanceLockMapper locks) {
-        try {
-            locks.rollBackToSavepoint();
-        } catch (RuntimeException savepointGone) {
-            failure.addSuppressed(savepointGone);
-            throw failure;
-        }
+        return RecoverableLock.tryLock(session.getCustomMapper(InstanceLockMapper.class), instance);
     }
 
     /**

@@ -104,7 +104,10 @@ public final class DoubleSubscriptions {
         }
     }
 
-    /** Returns whether the channels that name this event all allow any number of receivers. A channel that detects its events could bring any event, so its default does not count against theirs. */
+    /**
+     * Returns whether the channels that name this event all allow any number of receivers. A channel that detects its
+     * events could bring any event, so its default does not count against theirs.
+     */
     private static boolean isDeclaredForAll(String eventKey, List<ChannelConfig> sources) {
         List<ChannelConfig> naming = sources.stream()
                 .filter(channel -> channel.namesEvent(eventKey)
