@@ -687,6 +687,7 @@
                 <include>**/operations/FailedMessages.java</include>
                 <include>**/operations/LateJobs.java</include>
                 <include>**/operations/MessageDraft.java</include>
+                <include>**/operations/ModelVersion.java</include>
                 <include>**/operations/PendingJob.java</include>
                 <include>**/operations/Progress.java</include>
                 <include>**/operations/EditPreview.java</include>
