@@ -1,7 +1,9 @@
 package io.github.flowablepubsub.instances;
 
 import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
 
+@Tag("extended")
 class LateJobH2Test extends LateJobContract {
     @Override
     TestDatabase kind() {

@@ -8,8 +8,10 @@ import io.github.flowablepubsub.lab.QueryLimits;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.Objects;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class WithoutTokenH2Test extends WithoutTokenContract {
     @Override
     TestDatabase kind() {

@@ -18,11 +18,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
 /** Runs each folder in {@code message-cases} as an end-to-end test. {@code -Dcases=REGEX} selects folders by name. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class CaseFoldersTest {
 
     private static final Path CASES = Path.of("src/test/resources/message-cases");

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("outages-are-reported")
+@Tag("extended")
 class ConsumerStatusTest {
 
     private final Lab lab = Lab.start(TestDatabase.H2);

@@ -1,7 +1,9 @@
 package io.github.flowablepubsub.testkit;
 
 import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
 
+@Tag("extended")
 class TestInboxH2Test extends TestInboxContract {
 
     TestInboxH2Test() {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * once. The sweep runs only hourly, so it can't deliver the message instead.
  */
 @Tag("no-missed-wake-up")
+@Tag("extended")
 class FailedWakeUpTest {
 
     private final AtomicBoolean failNextWakeUp = new AtomicBoolean();

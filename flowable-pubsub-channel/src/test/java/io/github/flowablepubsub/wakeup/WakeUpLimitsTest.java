@@ -31,6 +31,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("no-missed-wake-up")
+@Tag("extended")
 class WakeUpLimitsTest {
 
     private static final String EVENT = "orderCompleted";

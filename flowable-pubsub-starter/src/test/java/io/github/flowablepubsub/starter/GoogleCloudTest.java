@@ -37,6 +37,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
  * TLS.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class GoogleCloudTest {
 
     private static final String TOPICS = "projects/shop/topics/";
@@ -179,7 +180,6 @@ class GoogleCloudTest {
     }
 
     @Test
-    @Tag("extended")
     void aLostPublishRequestIsRetriedWithinTheTimeout() {
         google.attempts.clear();
         google.loseNextPublish.set(true);

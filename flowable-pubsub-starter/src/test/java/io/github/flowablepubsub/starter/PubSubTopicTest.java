@@ -10,6 +10,7 @@ import io.github.flowablepubsub.starter.fixtures.CloudApp;
 import io.github.flowablepubsub.starter.fixtures.TestApp;
 import java.util.Map;
 import org.flowable.engine.RuntimeService;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -23,6 +24,7 @@ import org.springframework.test.annotation.DirtiesContext;
 @SpringBootTest(classes = TestApp.App.class, webEnvironment = SpringBootTest.WebEnvironment.NONE)
 @PubSubTopic(value = "order-completed", subscriptions = "order-completed-sub")
 @DirtiesContext
+@Tag("extended")
 class PubSubTopicTest {
 
     private final PubSubServer pubSub;
