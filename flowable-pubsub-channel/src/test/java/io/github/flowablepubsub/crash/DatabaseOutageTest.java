@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("spring-boot")
 @Tag("extended")
+@Tag("slow")
 class DatabaseOutageTest {
 
     private static final int ORDERS = 20;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that a Pub/Sub connection that stays open but no longer carries data is reported as an outage. */
 @Tag("outages-are-reported")
 @Tag("extended")
+@Tag("slow")
 class DeadConnectionTest {
     @Test
     void onlyADeadConnectionIsReportedAndRebuilt() throws IOException {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * database keep running.
  */
 @Tag("extended")
+@Tag("slow")
 class KilledNodeTest {
 
     /** One order per relay thread, so that every thread is in a delivery. */

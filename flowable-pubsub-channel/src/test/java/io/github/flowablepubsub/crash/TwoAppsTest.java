@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("alone") // needs the whole machine; see the POM
 @Tag("extended")
+@Tag("slow")
 class TwoAppsTest {
 
     private static final int ORDERS = Integer.getInteger("apps.orders", 300);

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("nothing-stops-the-rest")
 @Tag("spring-boot")
 @Tag("extended")
+@Tag("slow")
 class BusyInstanceTest {
 
     private static final String BY_TYPE = "{\"jsonField\": \"type\"}";

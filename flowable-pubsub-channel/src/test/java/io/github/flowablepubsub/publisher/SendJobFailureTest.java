@@ -55,6 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("extended")
 @Tag("spring-boot")
+@Tag("slow")
 class SendJobFailureTest {
     private static final String DELETE_JOB = "delete from act_ru_job";
     private static final Interceptor NO_FAULT = call -> {};

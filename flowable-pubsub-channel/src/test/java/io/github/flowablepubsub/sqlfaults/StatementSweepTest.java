@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("extended")
 @Tag("spring-boot")
+@Tag("slow")
 class StatementSweepTest {
 
     private static final String PLAYS = System.getProperty("sweep.plays", "8");

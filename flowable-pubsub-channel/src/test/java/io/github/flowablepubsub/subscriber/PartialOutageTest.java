@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("spring-boot")
 @Tag("extended")
+@Tag("slow")
 class PartialOutageTest {
 
     private static final String SUB = "orders-sub";

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("flat-cost")
 @Tag("extended")
+@Tag("slow")
 class WakeUpCostTest {
 
     private static final int FEW = 16;

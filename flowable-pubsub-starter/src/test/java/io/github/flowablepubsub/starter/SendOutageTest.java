@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * the clock.
  */
 @Tag("extended")
+@Tag("slow")
 class SendOutageTest {
     private static final String QUICK = "{\"timeout\": \"PT1S\"}";
     private static final String DATABASE = UUID.randomUUID().toString();

@@ -47,6 +47,7 @@ import org.springframework.dao.CannotAcquireLockException;
  * app, and feeds the app's metrics to the plugin's alert rules.
  */
 @Tag("extended")
+@Tag("slow")
 class StallAlertsTest {
 
     /**

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code soak.faults} and {@code soak.seed}.
  */
 @Tag("extended")
+@Tag("slow")
 class SoakTest {
     private static final int PER_ORDER = 10;
 

@@ -24,6 +24,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Follows the page of a conflicting duplicate in each state of the other message, and counts the bookings. */
 @Tag("extended")
+@Tag("slow")
 class ConflictPageTest extends ConsoleFixture {
 
     private static final String PAID = "paid";

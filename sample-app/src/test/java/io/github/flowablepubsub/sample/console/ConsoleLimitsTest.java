@@ -25,6 +25,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests the console's lists with one row more than their scripts request. No job runs. */
 @Tag("extended")
+@Tag("slow")
 class ConsoleLimitsTest extends ConsoleFixture {
 
     private static final ChannelId PAYMENTS = new ChannelId("payments", "");

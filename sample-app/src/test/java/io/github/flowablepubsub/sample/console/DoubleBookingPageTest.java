@@ -35,6 +35,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Follows the bulk dialogs, the overview's links and the advice for a missing message, and counts the bookings. */
 @Tag("extended")
+@Tag("slow")
 class DoubleBookingPageTest extends ConsoleFixture {
 
     private static final String PAID = "paid";

@@ -44,6 +44,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * an order share its business key. Every wait is overdue at once, and jobs run only when a test runs them.
  */
 @Tag("extended")
+@Tag("slow")
 class EveryProblemTest extends ConsoleFixture {
 
     /** The problems, in the order in which they become the headline. */

@@ -26,6 +26,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * a typo in the model, or never runs.
  */
 @Tag("extended")
+@Tag("slow")
 class FailedStepTest extends ConsoleFixture {
 
     private static final String MIGRATE = "If you fix the model, running instances keep the old version";

@@ -24,6 +24,7 @@ import org.openqa.selenium.By;
 
 /** Follows docs/migrated-instances.md after a release with a typo in its model, and counts the bookings. */
 @Tag("extended")
+@Tag("slow")
 class FaultyVersionTest extends ConsoleFixture {
     private static final String MODEL =
             """

@@ -33,6 +33,7 @@ import org.openqa.selenium.Keys;
  * instalment.
  */
 @Tag("extended")
+@Tag("slow")
 class InstalmentAdviceTest extends ConsoleFixture {
 
     private static final ChannelId PAYMENTS = new ChannelId("paid", "");

@@ -39,6 +39,7 @@ import org.springframework.security.provisioning.UserDetailsManager;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")
+@Tag("slow")
 class OperatorTasksTest extends ConsoleFixture {
 
     private static final int ORDERS = 30;

@@ -33,6 +33,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests an order's variables, and follows the manual after a wrong value and after a discard by mistake. */
 @Tag("extended")
+@Tag("slow")
 class OrderDataPageTest extends ConsoleFixture {
 
     private static final String PAID = "paid";

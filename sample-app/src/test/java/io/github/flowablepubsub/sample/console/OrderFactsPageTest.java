@@ -29,6 +29,7 @@ import org.openqa.selenium.By;
 
 /** Follows the advice of an order's page on the manual's recipes, and counts the bookings. */
 @Tag("extended")
+@Tag("slow")
 class OrderFactsPageTest extends ConsoleFixture {
 
     private static final String MODEL =

@@ -32,6 +32,7 @@ import org.springframework.core.io.ClassPathResource;
 
 /** Tests the console's order page in a browser. An event starts each order process, which calls a shipping process. */
 @Tag("extended")
+@Tag("slow")
 class OrderPageTest extends ConsoleFixture {
 
     private static final String MARKUP = "<img src=x onerror=window.hacked=1>&amp;";

@@ -42,6 +42,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")
+@Tag("slow")
 class ParcelOrderTest extends ConsoleFixture {
 
     private static final ChannelId SHOP = new ChannelId("shop", "");

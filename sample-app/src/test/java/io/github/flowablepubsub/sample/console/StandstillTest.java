@@ -48,6 +48,7 @@ import org.springframework.security.web.SecurityFilterChain;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")
+@Tag("slow")
 class StandstillTest extends ConsoleFixture {
 
     private static final String NOTHING = "Nothing is parked, failing, overdue or suspended.";
