@@ -49,7 +49,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2 # MySQL and Gradle are installed with it
         if: matrix.stage == 'databases' || matrix.stage == 'lines' || matrix.stage == 'libraries'
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends prometheus
-        if: startsWith(matrix.stage, 'flowable-') || matrix.stage == 'admin-ui'
+        if: startsWith(matrix.stage, 'flowable-') || matrix.stage == 'admin-ui' || matrix.stage == 'load'
       - run: .ci/run ${{ matrix.stage }}
       - uses: actions/upload-artifact@v4
         if: failure()
