@@ -146,6 +146,33 @@ abstract class LateLockContract {
     }
 
     @Test
+    void aSignalThatEndsABranchInTwentySubProcessesWaitsForTheirInstanceOnce() {
+        lab.node.deployProcess(Models.chain(
+                "parcels",
+                """
+                <subProcess id="parcel">
+                  <multiInstanceLoopCharacteristics isSequential="false"><loopCardinality>20</loopCardinality></multiInstanceLoopCharacteristics>
+                  <startEvent id="begin"/>
+                  <userTask id="pack"/>
+                  <intermediateCatchEvent id="catch">%s</intermediateCatchEvent>
+                  <sequenceFlow sourceRef="begin" targetRef="pack"/>
+                  <sequenceFlow sourceRef="begin" targetRef="catch"/>
+                </subProcess>
+                """
+                        .formatted(SIGNAL)));
+        String order = startOne("parcels", "parcels", "toParcels");
+        startOne("sender", "toParcels", "toParcels");
+        LateLockCounter lateLock = new LateLockCounter(lab.node);
+
+        OtherNode.holdLock(lab.node.engine, order, () -> awaitDone(pay("toParcels")));
+
+        assertThat(lateLock.attempts()).as("polls within one wait").isBetween(1, 5);
+        assertThat(lab.node.engine.getRuntimeService().getActiveActivityIds(order))
+                .doesNotContain("catch");
+        assertThat(lab.tasks(order)).isEqualTo(20);
+    }
+
+    @Test
     void theOrderEndsIfItsPaymentCommitsWhileTheSignalWaits() {
         String order = startOne("lastBranches", "slowPayment", "second");
         startOne("sender", "second", "second");
