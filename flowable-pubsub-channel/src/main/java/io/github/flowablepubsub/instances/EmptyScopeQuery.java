@@ -7,9 +7,12 @@ import io.github.flowablepubsub.store.ProgressMapper.ModelPlace;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.flowable.bpmn.exceptions.XMLException;
 import org.flowable.bpmn.model.AdhocSubProcess;
 import org.flowable.bpmn.model.FlowElement;
@@ -32,17 +35,29 @@ final class EmptyScopeQuery {
 
     private EmptyScopeQuery() {}
 
-    /** Returns one scope of each stranded instance whose process uses a Pub/Sub channel, newest first. */
+    /**
+     * Returns one scope of each stranded instance whose process uses a Pub/Sub channel, newest first. If the scopes of
+     * other processes use up the limit, the search is repeated without those processes.
+     */
     static List<EmptyScope> monitored(InboxSession session, ChannelRegistry channels) {
         PubSubProcesses processes = new PubSubProcesses(channels, new SendQuery(session));
-        return onePerInstance(find(session, null)).stream()
-                .filter(scope -> processes.include(scope.definition(), scope.root()))
-                .toList();
+        Predicate<EmptyScope> isMonitored = scope -> processes.include(scope.definition(), scope.root());
+        Set<String> skipped = new HashSet<>();
+        while (true) {
+            List<EmptyScope> scopes = find(session, null, skipped);
+            List<String> others = scopes.stream()
+                    .filter(isMonitored.negate())
+                    .map(EmptyScope::group)
+                    .toList();
+            if (scopes.size() < MAX_SCOPES || !skipped.addAll(others)) {
+                return onePerInstance(scopes).stream().filter(isMonitored).toList();
+            }
+        }
     }
 
     /** Returns one scope of each of the given instances that is stranded. */
     static List<EmptyScope> among(InboxSession session, Collection<String> instances) {
-        return instances.isEmpty() ? List.of() : onePerInstance(find(session, instances));
+        return instances.isEmpty() ? List.of() : onePerInstance(find(session, instances, Set.of()));
     }
 
     /** Returns the joins of those scopes that wait at one, by instance. */
@@ -63,7 +78,8 @@ final class EmptyScopeQuery {
     }
 
     /** Only the model tells a sub-process's tokens from its boundary events: both are child executions. */
-    private static List<EmptyScope> find(InboxSession session, @Nullable Collection<String> instances) {
+    private static List<EmptyScope> find(
+            InboxSession session, @Nullable Collection<String> instances, Set<String> skipped) {
         Definitions definitions = new Definitions();
         List<String> subProcesses = new ArrayList<>();
         List<String> boundaryEvents = new ArrayList<>();
@@ -80,7 +96,7 @@ final class EmptyScopeQuery {
             }
         }
         return session.progress()
-                .emptyScopes(instances, subProcesses, boundaryEvents, joins, WaitQuery.hasCases(), MAX_SCOPES);
+                .emptyScopes(instances, skipped, subProcesses, boundaryEvents, joins, WaitQuery.hasCases(), MAX_SCOPES);
     }
 
     /** One unreadable model of the application must not hide the stuck instances of all others. */

@@ -4,13 +4,13 @@ import com.google.common.collect.Lists;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.operations.InstanceStatus.StrandedInstance;
 import io.github.flowablepubsub.operations.InstanceStatus.TokenCheck;
-import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.ProgressMapper.EmptyScope;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +39,7 @@ final class TokenMonitor {
     }
 
     synchronized void check() {
-        Result found = transactions.call(this::find);
+        Result found = find();
         Set<String> known = Set.copyOf(last.ids());
         List<String> fresh = found.ids().stream()
                 .filter(id -> !known.contains(id))
@@ -54,27 +54,37 @@ final class TokenMonitor {
         last = found;
     }
 
-    private Result find(InboxSession session) {
-        Instant now = session.inbox().now().toInstant();
-        List<EmptyScope> scopes = EmptyScopeQuery.monitored(session, channels);
+    private Result find() {
+        Instant now = transactions.call(session -> session.inbox().now().toInstant());
+        List<EmptyScope> scopes = transactions.call(session -> EmptyScopeQuery.monitored(session, channels));
         return new Result(
                 scopes.stream().map(EmptyScope::instance).toList(),
-                new TokenCheck(
-                        now, describe(session, scopes.stream().limit(maxIds).toList())));
+                new TokenCheck(now, describe(scopes.stream().limit(maxIds).toList())));
     }
 
-    private List<StrandedInstance> describe(InboxSession session, List<EmptyScope> scopes) {
+    private List<StrandedInstance> describe(List<EmptyScope> scopes) {
         if (scopes.isEmpty()) {
             return List.of();
         }
-        Map<String, String> names = Definitions.names(session, Lists.transform(scopes, EmptyScope::definition));
-        Map<String, String> keys = new InstanceKeys(session.instances(), channels)
-                .keysByInstance(Lists.transform(scopes, EmptyScope::instance));
+        Map<String, String> names = transactions.call(
+                session -> Definitions.names(session, Lists.transform(scopes, EmptyScope::definition)));
+        Map<String, String> keys = correlationKeys(Lists.transform(scopes, EmptyScope::instance));
         return scopes.stream()
                 .map(scope -> new StrandedInstance(
                         scope.instance(),
                         names.getOrDefault(scope.definition(), scope.definition()),
                         scope.businessKey() == null ? keys.get(scope.instance()) : scope.businessKey()))
                 .toList();
+    }
+
+    /** The keys are only shown, so an unreadable event definition must not keep the instances from being reported. */
+    private Map<String, String> correlationKeys(List<String> instances) {
+        try {
+            return transactions.call(
+                    session -> new InstanceKeys(session.instances(), channels).keysByInstance(instances));
+        } catch (FlowableException e) {
+            log.debug("Can't read the correlation keys of the stranded instances", e);
+            return Map.of();
+        }
     }
 }

@@ -278,19 +278,27 @@ public interface ProgressMapper {
             String definition,
             @Nullable String root,
             @Nullable String join,
-            @Nullable String businessKey) {}
+            @Nullable String businessKey) {
+
+        /** Returns the definition and that of the caller, as {@code definition|root}. */
+        public String group() {
+            return definition + "|" + (root == null ? "" : root);
+        }
+    }
 
     /**
      * Returns the running process instances and sub-processes that have no job, and no token except at a join, newest
      * first.
      *
      * @param instances null for all instances
+     * @param skipped the {@linkplain EmptyScope#group groups} to leave out
      * @param subProcesses the sub-processes to check, as {@code definition|subProcess}
      * @param boundaryEvents their boundary events, as {@code definition|subProcess|event}
      * @param joins the parallel gateways, as {@code definition|gateway}
      */
     List<EmptyScope> emptyScopes(
             @Nullable Collection<String> instances,
+            Collection<String> skipped,
             Collection<String> subProcesses,
             Collection<String> boundaryEvents,
             Collection<String> joins,

@@ -367,13 +367,14 @@
     <!-- A generic plan would search a plain list of parameters from its start for each row. A subquery is hashed. -->
     <sql id="longList" databaseId="postgres">(values <foreach collection="${list}" item="v" separator=",">(#{v})</foreach>)</sql>
 
+    <sql id="rootOfScope">(select <include refid="root"/> from ${prefix}ACT_RU_EXECUTION e where e.ID_ = s.PROC_INST_ID_)</sql>
+
     <!--
         One statement, so that it misses no token or job that is moving. An event scope listens, and is no token. The inner
         limit makes the database drop the scopes that have a token first, instead of looking for the jobs of all.
     -->
     <select id="emptyScopes" resultType="io.github.flowablepubsub.store.ProgressMapper$EmptyScope" flushCache="true">
-        select s.PROC_INST_ID_, s.PROC_DEF_ID_,
-            (select <include refid="root"/> from ${prefix}ACT_RU_EXECUTION e where e.ID_ = s.PROC_INST_ID_) ROOT_,
+        select s.PROC_INST_ID_, s.PROC_DEF_ID_, <include refid="rootOfScope"/> ROOT_,
             (select min(c.ACT_ID_) from ${prefix}ACT_RU_EXECUTION c where <include refid="isInactiveToken"/>) JOIN_,
             (select e.BUSINESS_KEY_ from ${prefix}ACT_RU_EXECUTION e where e.ID_ = s.PROC_INST_ID_) BUSINESS_KEY_
         from (
@@ -396,6 +397,10 @@
             <if test="subProcesses.size() > 0">
                 or concat(s.PROC_DEF_ID_, '|', s.ACT_ID_) in <include refid="longList"><property name="list" value="subProcesses"/></include>
             </if>)
+            <if test="skipped.size() > 0">
+                and concat(s.PROC_DEF_ID_, '|', coalesce(<include refid="rootOfScope"/>, ''))
+                    not in <include refid="longList"><property name="list" value="skipped"/></include>
+            </if>
             <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_JOB"/></include>
             <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_TIMER_JOB"/></include>
             <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_SUSPENDED_JOB"/></include>

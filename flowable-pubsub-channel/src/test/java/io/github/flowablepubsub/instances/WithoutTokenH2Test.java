@@ -6,8 +6,10 @@ import io.github.flowablepubsub.lab.ManyRows;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.QueryLimits;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.Map;
 import java.util.Objects;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.eventregistry.impl.util.CommandContextUtil;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +33,27 @@ class WithoutTokenH2Test extends WithoutTokenContract {
             assertThat(warnings()).isNotEmpty().allMatch(line -> line.length() < 2000);
         } finally {
             lab.database.update("delete from ACT_RU_EXECUTION where ID_ != '" + instance + "'");
+        }
+    }
+
+    @Test
+    void anUnreadableEventHidesNoStall() {
+        lab.node.deployEvents(Map.of("unreadable.event", Models.event("unreadable")));
+        String setEvent = "update FLW_EVENT_RESOURCE set RESOURCE_BYTES_ = %s where NAME_ = 'unreadable.event'";
+        lab.database.update(setEvent.formatted("X'21' || RESOURCE_BYTES_"));
+        lab.node
+                .engine
+                .getManagementService()
+                .executeCommand(command -> CommandContextUtil.getEventRegistryConfiguration(command))
+                .getEventDefinitionCache()
+                .clear();
+        try {
+            String instance = startWithoutToken(Models.catchEvent("wait"));
+
+            assertThat(counted()).isEqualTo(1);
+            assertThat(warnings()).singleElement().asString().contains(instance);
+        } finally {
+            lab.database.update(setEvent.formatted("substring(cast(RESOURCE_BYTES_ as varbinary) from 2)"));
         }
     }
 
