@@ -36,7 +36,7 @@ const CASES = {
   },
   instanceWithoutToken: {
     given: { withoutToken: ["i1"], waiting: [] },
-    headline: "Order has no token left in its process or in a sub-process, so it can't end.",
+    headline: "Order has no token left in its process or in a sub-process, so it is stuck.",
     unless: { withoutToken: undefined },
   },
   missedMessage: {
@@ -244,7 +244,7 @@ for (const [winners, losers, given] of PRECEDENCE) {
 test("an instance without a token names its caller and the manual's entry, and gets no button", () => {
   const instances = [instance(), instance({ id: "i2", name: "Payment", caller: "i1" })];
   const { why, next, advised, actions, calm } = diagnose(facts({ instances, waiting: [], withoutToken: ["i2"] }));
-  assert.equal(read(why), "Payment has no token left in its process or in a sub-process, so it can't end.");
+  assert.equal(read(why), "Payment has no token left in its process or in a sub-process, so it is stuck.");
   assert.equal(read(next), "Its caller Order waits for it. Follow “An instance has no token” in the manual.");
   assert.deepEqual([advised, actions, calm], [undefined, [], false]);
 });

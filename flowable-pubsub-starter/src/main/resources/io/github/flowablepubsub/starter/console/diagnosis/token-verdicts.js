@@ -108,7 +108,7 @@ export function instanceWithoutToken(facts) {
   const entry = strandedAt?.[id] ? "An instance is stuck at a join" : "An instance has no token";
   return {
     about: order.instance(id),
-    why: phrase`${describeStranded(id, facts)}, so it can't end.`,
+    why: phrase`${describeStranded(id, facts)}, so it is stuck.`,
     next: [caller && phrase`Its caller ${order.link(caller.id)} waits for it. `, `Follow “${entry}” in the manual.`],
   };
 }
