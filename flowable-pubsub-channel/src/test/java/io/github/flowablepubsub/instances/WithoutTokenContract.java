@@ -12,9 +12,10 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.ManualJobs;
 import io.github.flowablepubsub.lab.Models;
-import io.github.flowablepubsub.lab.QueryLimits;
 import io.github.flowablepubsub.operations.InstanceStatus.StrandedInstance;
 import io.github.flowablepubsub.operations.Timeline;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.ProgressMapper.EmptyScope;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.util.List;
@@ -310,22 +311,22 @@ abstract class WithoutTokenContract {
     }
 
     @Test
-    void manyNewerStallsOfAProcessThatUsesNoChannelHideNoOrder() {
-        startWithoutToken(WAIT);
-        String unrelated = startWithoutToken("<receiveTask id=\"wait\"/>");
-        String digits = "(select 0 d union select 1 union select 2 union select 3 union select 4 union select 5"
-                + " union select 6 union select 7 union select 8 union select 9)";
-        String id = "concat('copy', a.d, b.d, c.d, e.d)";
-        int copies = lab.database.update("insert into ACT_RU_EXECUTION (ID_, PROC_INST_ID_, PROC_DEF_ID_, START_TIME_)"
-                + " select %1$s, %1$s, PROC_DEF_ID_, START_TIME_ from ACT_RU_EXECUTION, %2$s a, %2$s b, %2$s c, %2$s e"
-                        .formatted(id, digits)
-                + " where ID_ = '" + unrelated + "'");
-        try {
-            assertThat(copies).isGreaterThanOrEqualTo(QueryLimits.of("instances.EmptyScopeQuery.MAX_SCOPES"));
-            assertThat(counted()).isEqualTo(1);
-        } finally {
-            lab.database.update("delete from ACT_RU_EXECUTION where ID_ like 'copy%'");
-        }
+    void theQuerySkipsAProcessOnlyTogetherWithItsCaller() {
+        String called = calledBy(startCaller(CALL, Models.chainOf("<receiveTask id=\"wait\"/>")));
+        String alone = lab.startOrder("called", "alone");
+        lab.database.update("delete from ACT_RU_EXECUTION where ACT_ID_ = 'wait'");
+
+        List<EmptyScope> scopes = scopesExcept(List.of());
+
+        assertThat(scopes).extracting(EmptyScope::instance).containsExactlyInAnyOrder(called, alone);
+        assertThat(scopesExcept(List.of(scopes.get(0).group()))).containsExactly(scopes.get(1));
+        assertThat(scopesExcept(List.of(scopes.get(1).group()))).containsExactly(scopes.get(0));
+    }
+
+    private List<EmptyScope> scopesExcept(List<String> groups) {
+        List<String> none = List.of();
+        return management.executeCommand(
+                command -> InboxSession.of(command).progress().emptyScopes(null, groups, none, none, none, false, 10));
     }
 
     @Test

@@ -37,6 +37,20 @@ class WithoutTokenH2Test extends WithoutTokenContract {
     }
 
     @Test
+    void manyNewerStallsOfAProcessThatUsesNoChannelHideNoOrder() {
+        int limit = QueryLimits.of("instances.EmptyScopeQuery.MAX_SCOPES");
+        startWithoutToken(Models.catchEvent("wait"));
+        String unrelated = startWithoutToken("<receiveTask id=\"wait\"/>");
+        new ManyRows(lab.database)
+                .copy("ACT_RU_EXECUTION", "ID_ = '" + unrelated + "'", limit, "PROC_INST_ID_ = ID_ || '-' || X");
+        try {
+            assertThat(counted()).isEqualTo(1);
+        } finally {
+            lab.database.update("delete from ACT_RU_EXECUTION where ID_ like '" + unrelated + "-%'");
+        }
+    }
+
+    @Test
     void anUnreadableEventHidesNoStall() {
         lab.node.deployEvents(Map.of("unreadable.event", Models.event("unreadable")));
         String setEvent = "update FLW_EVENT_RESOURCE set RESOURCE_BYTES_ = %s where NAME_ = 'unreadable.event'";
