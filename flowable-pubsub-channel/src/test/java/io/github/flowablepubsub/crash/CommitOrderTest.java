@@ -47,9 +47,14 @@ class CommitOrderTest {
             if (!call.done() && call.isCommitOf("insert into flw_pubsub_inbox") && armed.compareAndSet(true, false)) {
                 held.countDown();
                 awaitOn(opened);
-            } else if (call.done() && call.isStatement("pubsub.schema.version")) {
+            } else if (call.done() && beginsFullSweep(call)) {
                 wholePasses.release();
             }
+        }
+
+        /** A full sweep begins by reading the database's clock, which other threads read too. */
+        private static boolean beginsFullSweep(InterceptedDataSource.Call call) {
+            return Thread.currentThread().getName().equals("pubsub-sweep") && call.isStatement("pubsub.schema.version");
         }
 
         Gate arm() {

@@ -157,11 +157,13 @@ class LongTransactionTest {
 
     /**
      * Waits until the relay has run {@code count} full sweeps. The first sweeps scan for due rows from the start of the
-     * index. Later sweeps start at a due time that earlier sweeps found.
+     * index. Later sweeps start at a due time that earlier sweeps found. A full sweep begins by reading the database's
+     * clock, which other threads read too.
      */
     private void awaitWholePasses(int count) {
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> counted.sofar().stream()
+                                .filter(statement -> statement.thread().equals("pubsub-sweep"))
                                 .filter(statement -> statement.is("pubsub.schema.version"))
                                 .count()
                         >= count);
