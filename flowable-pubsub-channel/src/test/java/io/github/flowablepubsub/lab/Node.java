@@ -91,6 +91,17 @@ public final class Node implements AutoCloseable {
         return this;
     }
 
+    /**
+     * Deploys like {@link #deployEvents}, and waits until the node has loaded the channels. It loads them on another
+     * thread, so the next message could otherwise be read with a channel's previous version.
+     */
+    public Node redeployEvents(Map<String, String> files) {
+        deployEvents(files);
+        // A preview waits for that thread, even if its message does not exist.
+        var unused = pubsub.inbox().preview(-1, new byte[0], Map.of());
+        return this;
+    }
+
     public Node deployProcess(String bpmn) {
         engine.getRepositoryService()
                 .createDeployment()

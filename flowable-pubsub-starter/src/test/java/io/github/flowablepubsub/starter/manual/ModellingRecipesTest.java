@@ -90,7 +90,7 @@ class ModellingRecipesTest {
                 "updates",
                 "batch",
                 "business-key")) {
-            lab.node.deployEvents(Recipes.eventsAndChannels(folder));
+            lab.node.redeployEvents(Recipes.eventsAndChannels(folder));
             Recipes.deployModels(lab.node, folder);
         }
     }

@@ -169,7 +169,7 @@ class OperatingAdviceTest {
     }
 
     private void deployChannel(String key, String options) {
-        lab.node.deployEvents(Map.of(key + ".channel", Snippets.fixed(key, options)));
+        lab.node.redeployEvents(Map.of(key + ".channel", Snippets.fixed(key, options)));
     }
 
     private void deployEvent(String key, String... fields) {

@@ -106,7 +106,7 @@ final class RecipeLab implements AutoCloseable {
         Map<String, String> files = Recipes.eventsAndChannels(folder);
         files.entrySet().removeAll(deployed.entrySet());
         if (!files.isEmpty()) {
-            lab.node.deployEvents(files);
+            lab.node.redeployEvents(files);
             deployed.putAll(files);
         }
     }

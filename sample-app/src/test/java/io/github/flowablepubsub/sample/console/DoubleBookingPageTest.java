@@ -616,6 +616,8 @@ class DoubleBookingPageTest extends ConsoleFixture {
                         "renaming.channel",
                         CHANNEL.formatted(RENAMING, mapping, "P1D", deduplication, PAID, laterMessages))
                 .deploy();
+        // The node loads a deployed channel on another thread. A preview waits for that, but a new message doesn't.
+        inbox.preview(new ChannelId(RENAMING, ""), body("A-0", "first").getBytes(UTF_8), Map.of());
     }
 
     private void replayed(String order) {
