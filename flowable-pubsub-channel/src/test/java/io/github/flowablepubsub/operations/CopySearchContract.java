@@ -190,14 +190,17 @@ public interface CopySearchContract {
 
     /** Inserts a message for each key, and returns the last row. */
     private long insert(String channel, String state, List<String> keys) {
+        // The sweep reopens a waiting row that has no reason, even if its channel is not deployed.
+        String reason = state.equals("WAITING") ? "'NO_MATCH'" : "null";
         String values = keys.stream()
                 .map(key ->
-                        "('%s', '%s', '%s', '%s', 'orderCompleted', 'hash', 'lane', '{}', current_timestamp, current_timestamp)"
-                                .formatted(channel, UUID.randomUUID(), key, state))
+                        "('%s', '%s', '%s', '%s', %s, 'orderCompleted', 'hash', 'lane', '{}', current_timestamp, current_timestamp)"
+                                .formatted(channel, UUID.randomUUID(), key, state, reason))
                 .collect(Collectors.joining(", "));
         lab().inbox
-                .sql("insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, CORRELATION_KEY_, STATE_, EVENT_KEY_,"
-                        + " BODY_HASH_, ORDER_KEY_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_) values " + values);
+                .sql("insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, CORRELATION_KEY_, STATE_, REASON_,"
+                        + " EVENT_KEY_, BODY_HASH_, ORDER_KEY_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_) values "
+                        + values);
         return lab().inbox.count("select max(ID_) from FLW_PUBSUB_INBOX");
     }
 
