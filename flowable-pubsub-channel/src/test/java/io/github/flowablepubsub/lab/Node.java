@@ -54,6 +54,7 @@ public final class Node implements AutoCloseable {
         database.configure(configuration);
         configuration.setDatabaseSchemaUpdate("true");
         configuration.setAsyncExecutorActivate(true);
+        configuration.setAsyncExecutorThreadFactory(new JobThreads());
         configuration.setEngineName("node" + System.nanoTime());
         PubSubEngineConfigurator configurator = new PubSubEngineConfigurator(settings);
         configuration.addConfigurator(configurator);
