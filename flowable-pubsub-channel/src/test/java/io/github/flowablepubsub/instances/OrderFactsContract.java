@@ -30,6 +30,7 @@ abstract class OrderFactsContract
         lab = Lab.start(kind().createHostile(), BEANS, settings -> settings, engine -> {
             engine.setAsyncExecutorActivate(false);
             engine.setEnableProcessDefinitionHistoryLevel(true);
+            engine.setStartProcessInstanceInterceptor(new SlowStarts());
         });
         lab.channel("completions", "{}");
         Lab.eventually(
