@@ -13,6 +13,7 @@ import io.github.flowablepubsub.modelcheck.IgnoredFindings;
 import io.github.flowablepubsub.modelcheck.ModelCheckMode;
 import io.github.flowablepubsub.modelcheck.ModelFinding;
 import io.github.flowablepubsub.server.TestInbox;
+import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,7 +71,7 @@ final class RecipeLab implements AutoCloseable {
 
     private final Billing billing = new Billing(new CopyOnWriteArrayList<>());
     final Lab lab = Lab.start(
-            TestDatabase.H2.create(), Map.of("billing", billing), settings -> settings, configuration -> configuration
+            withoutResultCache(), Map.of("billing", billing), settings -> settings, configuration -> configuration
                     .setAsyncExecutorActivate(false)
                     .setCreateDiagramOnDeploy(false));
     private final ProcessEngine engine = lab.node.engine;
@@ -99,6 +100,15 @@ final class RecipeLab implements AutoCloseable {
         files.put("orderCompleted.event", numbered("README.md", "file: orderCompleted.event"));
         lab.node.deployEvents(files);
         deployEvent("notice", "{'name': 'text', 'type': 'string'}");
+    }
+
+    /**
+     * Creates the database. H2's result cache can answer a repeated query with the state before a commit that other
+     * queries already see. An order would then seem to have ended before its last message was delivered.
+     */
+    private static Database withoutResultCache() {
+        String url = TestDatabase.H2.create().url() + ";OPTIMIZE_REUSE_RESULTS=FALSE";
+        return new Database(TestDatabase.H2, url, /* hostile= */ false);
     }
 
     /** Puts the events and channels of a recipe in force. */
