@@ -30,20 +30,21 @@ final class BulkRetryBench {
         int others = rows - parked - resent;
         Report report = new Report(
                 parked + " parked messages among " + rows + " rows",
-                "other deliveries",
+                "other rows",
                 "sent again",
                 "with search, ms",
                 "without, ms",
                 "ratio");
-        for (boolean othersFirst : List.of(true, false)) {
+        for (String kind : List.of("older", "newer", "backlog")) {
             Db db = server.create();
             try (Node node = ConsoleBench.start(db, "")) {
-                insert(db, "older", "B-", "DONE", othersFirst ? others : 0);
+                insert(db, "older", "B-", "DONE", kind.equals("older") ? others : 0);
                 insert(db, "parked", "A-", "PARKED", parked);
                 insert(db, "resent", "A-", "DONE", resent);
-                insert(db, "newer", "B-", "DONE", othersFirst ? 0 : others);
+                insert(db, "newer", "B-", "DONE", kind.equals("newer") ? others : 0);
+                insert(db, "backlog", "B-", "OPEN", kind.equals("backlog") ? others : 0);
                 db.sql("vacuum analyze");
-                measure(node.plugin.runtime().inbox(), othersFirst ? "older" : "newer", report);
+                measure(node.plugin.runtime().inbox(), kind, report);
             }
         }
         return report.note("The median of " + ROUNDS + " rounds after " + WARM_UP + " more.");

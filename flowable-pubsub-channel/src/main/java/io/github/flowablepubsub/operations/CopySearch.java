@@ -128,7 +128,7 @@ final class CopySearch {
 
     /**
      * Looks up the messages' keys in the index. If the messages are a large part of the table, one scan is faster,
-     * unless it finds too many messages of other keys.
+     * unless it finds too many messages.
      */
     private static List<Latest> latest(
             InstanceMapper mapper, Kind kind, List<KeyedMatch> messages, String event, boolean deduplicated) {
@@ -142,8 +142,15 @@ final class CopySearch {
             long published =
                     messages.stream().mapToLong(KeyedMatch::publishedAt).min().orElseThrow();
             int limit = 2 * keys.size();
-            List<Latest> scanned =
-                    mapper.laterOfAnyKey(row, published, event, kind.tenant(), kind.channel(), deduplicated, limit);
+            List<Latest> scanned = mapper.scanLater(
+                    keys.toArray(String[]::new),
+                    row,
+                    published,
+                    event,
+                    kind.tenant(),
+                    kind.channel(),
+                    deduplicated,
+                    limit);
             if (scanned.size() < limit) {
                 return scanned;
             }

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which messages of a selection may be copies. The lab needs the channel {@code completions}. */
 public interface CopySearchContract {
@@ -150,17 +149,19 @@ public interface CopySearchContract {
         assertThat(copies(original, resent).unchecked()).containsExactly(original);
     }
 
-    /** The table is scanned, unless many messages of other keys were delivered too. */
+    /** The table is scanned. If the scan finds too many further messages, the keys are looked up in the index. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    default void copiesAreFoundBeyondTheKeysOfOneQuery(boolean manyOthers) {
+    @CsvSource({"false, DONE, other", "true, DONE, other", "true, OPEN, other", "true, DONE, selected"})
+    default void copiesAreFoundBeyondTheKeysOfOneQuery(boolean manyFurther, String state, String whoseKey) {
+        // PostgreSQL gets the keys as an array, in which these characters have a meaning.
         List<String> keys = IntStream.rangeClosed(0, QueryLimits.of("operations.CopySearch.KEYS_PER_QUERY"))
-                .mapToObj(i -> "resent-" + i)
+                .mapToObj(i -> " resent, {\"für\"} " + i)
                 .toList();
+        String furtherKey = whoseKey.equals("selected") ? keys.get(4) : "resent-other";
         long first = insert("resent", "DONE", keys.subList(0, 2));
         long last = insert("resent", "PARKED", keys);
         update(first, "PUBLISHED_AT_ = timestamp '2037-01-01 00:00:00'");
-        insert("resent", "DONE", Collections.nCopies(manyOthers ? keys.size() + 10 : 1, "resent-other"));
+        insert("resent", state, Collections.nCopies(manyFurther ? keys.size() + 10 : 1, furtherKey));
         insert("resent", "DONE", keys.subList(4, keys.size()));
         insert("resent", "OPEN", keys.subList(2, 3));
         insert("resent", "WAITING", keys.subList(3, 5));
