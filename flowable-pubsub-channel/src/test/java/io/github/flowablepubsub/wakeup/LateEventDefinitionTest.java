@@ -97,7 +97,7 @@ class LateEventDefinitionTest {
 
         node.pubsub.start();
 
-        soon().until(() -> database.rows("OPEN") + database.rows("WAITING") == 0);
+        soon().until(() -> database.count("FLW_PUBSUB_INBOX", "STATE_ in ('OPEN', 'WAITING')") == 0);
         assertThat(inbox.rows("STATE_ = 'DONE'"))
                 .extracting(InboxTable.Row::messageId)
                 .containsExactly(inTime);

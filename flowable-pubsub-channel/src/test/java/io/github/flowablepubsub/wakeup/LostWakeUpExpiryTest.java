@@ -38,7 +38,7 @@ class LostWakeUpExpiryTest {
             lab.node.pubsub.start();
 
             lab.message(tooLate, "DISCARDED");
-            soon().until(() -> lab.database.rows("OPEN") + lab.database.rows("WAITING") == 0);
+            soon().until(() -> lab.database.count("FLW_PUBSUB_INBOX", "STATE_ in ('OPEN', 'WAITING')") == 0);
             assertThat(lab.billed).containsExactly("A-1 paid");
             lab.message(inTime, "DONE");
         }
