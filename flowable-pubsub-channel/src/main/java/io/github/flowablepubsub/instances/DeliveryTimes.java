@@ -109,6 +109,6 @@ final class DeliveryTimes {
                     .map(Run::ended)
                     .filter(Objects::nonNull);
         }
-        return node instanceof StartEvent && !ProgressReader.isListener(node) ? start : history.completions(node);
+        return node instanceof StartEvent && !ActivityHistory.isListener(node) ? start : history.completions(node);
     }
 }

@@ -25,15 +25,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.flowable.bpmn.model.BoundaryEvent;
 import org.flowable.bpmn.model.EndEvent;
 import org.flowable.bpmn.model.EventGateway;
-import org.flowable.bpmn.model.EventSubProcess;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.SequenceFlow;
-import org.flowable.bpmn.model.StartEvent;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +104,8 @@ final class ProgressReader {
         List<String> interrupted = visits.values().stream()
                 .filter(this::wasCutShort)
                 .map(Visit::activity)
-                .filter(id -> element(id) instanceof FlowNode node && !isListener(node) && !path.contains(id))
+                .filter(id ->
+                        element(id) instanceof FlowNode node && !ActivityHistory.isListener(node) && !path.contains(id))
                 .toList();
         List<Progress.Tokens> tokens = activities == ActivityTable.ACT_RU_ACTINST ? tokens() : List.of();
         Stream<String> mentioned = Stream.of(path, interrupted, Lists.transform(tokens, Progress.Tokens::activity))
@@ -129,22 +127,13 @@ final class ProgressReader {
     }
 
     /**
-     * Returns whether the element is a boundary event or the start event of an event sub-process. The engine creates an
-     * execution and an activity instance for these events before they occur.
-     */
-    static boolean isListener(@Nullable FlowElement element) {
-        return element instanceof BoundaryEvent
-                || (element instanceof StartEvent && element.getParentContainer() instanceof EventSubProcess);
-    }
-
-    /**
      * Returns whether a token has passed the element, judging by whether an outgoing flow was taken. False if the token
      * still waits there or was cancelled.
      */
     private static boolean wasPassed(FlowNode node, Map<String, Visit> visits) {
         if (node.getOutgoingFlows().isEmpty()) {
             return node instanceof EndEvent
-                    || (!isListener(node)
+                    || (!ActivityHistory.isListener(node)
                             && Objects.requireNonNull(visits.get(node.getId())).completed() > 0);
         }
         return node.getOutgoingFlows().stream()
@@ -169,7 +158,7 @@ final class ProgressReader {
 
         List<Progress.Tokens> tokens = new ArrayList<>();
         for (String activity : occupied) {
-            boolean holdsTokens = !scopes.contains(activity) && !isListener(element(activity));
+            boolean holdsTokens = !scopes.contains(activity) && !ActivityHistory.isListener(element(activity));
             long all = holdsTokens ? executions.getOrDefault(activity, 0L) : 0;
             long failures = failed.getOrDefault(activity, 0L);
             // A send task whose send job has failed may also be overdue for its reply. Count its token only as failed.

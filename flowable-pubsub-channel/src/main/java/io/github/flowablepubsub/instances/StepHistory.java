@@ -123,7 +123,7 @@ final class StepHistory {
                     ids.add(run.id());
                 }
             }
-            if (lastStart == null && !ProgressReader.isListener(node)) {
+            if (lastStart == null && !ActivityHistory.isListener(node)) {
                 lastStart = run.started();
             }
         }

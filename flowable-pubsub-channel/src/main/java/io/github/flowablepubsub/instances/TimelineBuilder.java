@@ -248,7 +248,7 @@ final class TimelineBuilder {
         for (ProgressMapper.PositionRow row : session.progress().positions(instance.id())) {
             FlowElement element =
                     definitions.element(instance.definition(), row.activity()).orElse(null);
-            if (!(element instanceof SubProcess) && !ProgressReader.isListener(element)) {
+            if (!(element instanceof SubProcess) && !ActivityHistory.isListener(element)) {
                 Timeline.Position.Kind kind = kind(element, row);
                 positions.add(new Timeline.Position(
                         row.activity(),
