@@ -7,7 +7,7 @@ import io.github.flowablepubsub.events.Measures;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.instances.InstanceMonitor;
+import io.github.flowablepubsub.monitoring.InstanceMonitor;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.Waits;

@@ -7,7 +7,7 @@ import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
 import io.github.flowablepubsub.delivery.StuckDelivery;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
-import io.github.flowablepubsub.instances.InstanceMonitor;
+import io.github.flowablepubsub.monitoring.InstanceMonitor;
 import io.github.flowablepubsub.operations.InstanceStatus;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.TableState;

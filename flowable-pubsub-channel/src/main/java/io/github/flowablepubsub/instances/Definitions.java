@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.instances;
 
 import com.google.common.base.Strings;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.DefinitionRow;
 import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
@@ -18,11 +19,12 @@ import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up models and their names, within a transaction. */
-final class Definitions {
+@Internal
+public final class Definitions {
     private final Map<String, Optional<Process>> processes = new HashMap<>();
 
     /** Returns the name of each process or case definition. For a deleted definition, the id serves as the name. */
-    static Map<String, String> names(InboxSession session, Collection<String> definitions) {
+    public static Map<String, String> names(InboxSession session, Collection<String> definitions) {
         Map<String, String> names = new HashMap<>();
         definitions.forEach(id -> names.put(id, id));
         rows(session, definitions).forEach((id, row) -> names.put(id, row.name()));
@@ -30,7 +32,7 @@ final class Definitions {
     }
 
     /** Returns the process and case definitions by id, without deleted ones. */
-    static Map<String, DefinitionRow> rows(InboxSession session, Collection<String> definitions) {
+    public static Map<String, DefinitionRow> rows(InboxSession session, Collection<String> definitions) {
         Map<String, DefinitionRow> rows = new HashMap<>();
         if (!definitions.isEmpty()) {
             session.progress().definitions(definitions, WaitQuery.hasCases()).forEach(row -> rows.put(row.id(), row));
@@ -39,7 +41,7 @@ final class Definitions {
     }
 
     /** Returns a definition's process; empty for a case, and for a deleted definition whose history was kept. */
-    Optional<Process> process(String definition) {
+    public Optional<Process> process(String definition) {
         return processes.computeIfAbsent(definition, id -> {
             try {
                 return Optional.of(ProcessDefinitionUtil.getProcess(id));
@@ -49,13 +51,13 @@ final class Definitions {
         });
     }
 
-    Optional<FlowElement> element(String definition, String id) {
+    public Optional<FlowElement> element(String definition, String id) {
         return process(definition).map(process -> process.getFlowElement(id, true));
     }
 
     /** Returns the id of the event gateway that leads to an activity; null if none does. */
     @Nullable
-    String eventGatewayBefore(String definition, @Nullable String activity) {
+    public String eventGatewayBefore(String definition, @Nullable String activity) {
         if (activity == null || !(element(definition, activity).orElse(null) instanceof FlowNode node)) {
             return null;
         }
@@ -68,7 +70,7 @@ final class Definitions {
 
     /** Returns the name of the jobs' activity or plan item; null if it has none. */
     @Nullable
-    String activityName(JobPlace place) {
+    public String activityName(JobPlace place) {
         return process(place.definition()).isPresent()
                 ? activityName(place.definition(), place.activity())
                 : Strings.emptyToNull(place.activityName());
@@ -76,7 +78,7 @@ final class Definitions {
 
     /** Returns an activity's name in the model; null if it has none. */
     @Nullable
-    String activityName(String definition, @Nullable String activity) {
+    public String activityName(String definition, @Nullable String activity) {
         return Optional.ofNullable(activity)
                 .flatMap(id -> element(definition, id))
                 .map(FlowElement::getName)

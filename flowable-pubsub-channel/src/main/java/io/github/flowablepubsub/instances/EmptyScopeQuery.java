@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.instances;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.EmptyScope;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * all tokens wait at parallel joins. Flowable leaves no token if two transactions end the last two branches at once. A
  * join waits for ever if one of its branches has ended elsewhere.
  */
-final class EmptyScopeQuery {
+@Internal
+public final class EmptyScopeQuery {
     private static final Logger log = LoggerFactory.getLogger(EmptyScopeQuery.class);
 
     private static final int MAX_SCOPES = 10_000;
@@ -39,7 +41,7 @@ final class EmptyScopeQuery {
      * Returns one scope of each stranded instance whose process uses a Pub/Sub channel, newest first. If the scopes of
      * other processes use up the limit, the search is repeated without those processes.
      */
-    static List<EmptyScope> monitored(InboxSession session, ChannelRegistry channels) {
+    public static List<EmptyScope> monitored(InboxSession session, ChannelRegistry channels) {
         PubSubProcesses processes = new PubSubProcesses(channels, new SendQuery(session));
         Predicate<EmptyScope> isMonitored = scope -> processes.include(scope.definition(), scope.root());
         Set<String> skipped = new HashSet<>();
@@ -56,12 +58,12 @@ final class EmptyScopeQuery {
     }
 
     /** Returns one scope of each of the given instances that is stranded. */
-    static List<EmptyScope> among(InboxSession session, Collection<String> instances) {
+    public static List<EmptyScope> among(InboxSession session, Collection<String> instances) {
         return instances.isEmpty() ? List.of() : onePerInstance(find(session, instances, Set.of()));
     }
 
     /** Returns the joins of those scopes that wait at one, by instance. */
-    static Map<String, String> joinsOf(List<EmptyScope> scopes) {
+    public static Map<String, String> joinsOf(List<EmptyScope> scopes) {
         Map<String, String> joins = new HashMap<>();
         for (EmptyScope scope : scopes) {
             if (scope.join() != null) {

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.instances;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper;
@@ -11,16 +12,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the failed jobs of some instances, within a transaction. */
-final class FailedJobQuery {
+@Internal
+public final class FailedJobQuery {
 
     private final ProgressMapper mapper;
 
-    FailedJobQuery(InboxSession session) {
+    public FailedJobQuery(InboxSession session) {
         this.mapper = session.progress();
     }
 
     /** Returns the failed jobs, dead-lettered ones first. A null argument does not restrict the result. */
-    List<FailedJob> find(@Nullable Collection<String> instances, @Nullable String job, int limit) {
+    public List<FailedJob> find(@Nullable Collection<String> instances, @Nullable String job, int limit) {
         List<ProgressMapper.FailedJobRow> rows = mapper.failedJobs(instances, WaitQuery.hasCases(), job, limit);
         List<String> stackTraces = rows.stream()
                 .map(ProgressMapper.FailedJobRow::stackTraceId)

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.instances;
 
 import com.google.common.collect.Lists;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.instances.PendingJobQuery.Found;
 import io.github.flowablepubsub.operations.LateJobs;
@@ -18,7 +19,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Groups the late ones of the pending jobs by process and activity, within a transaction. */
-final class LateJobGroups {
+@Internal
+public final class LateJobGroups {
 
     private final InstanceKeys instanceKeys;
     private final List<Found> late;
@@ -27,13 +29,13 @@ final class LateJobGroups {
     /** An activity of all versions of a process or case. */
     private record Step(boolean isCase, String key, String tenant, @Nullable String activity) {}
 
-    LateJobGroups(InboxSession session, ChannelRegistry channels, List<Found> pending) {
+    public LateJobGroups(InboxSession session, ChannelRegistry channels, List<Found> pending) {
         this.instanceKeys = new InstanceKeys(session.instances(), channels);
         this.late = pending.stream().filter(each -> each.job().late()).toList();
         this.definitions = Definitions.rows(session, Set.copyOf(Lists.transform(late, Found::definition)));
     }
 
-    LateJobs largest(int limit) {
+    public LateJobs largest(int limit) {
         Map<Step, List<Found>> groups = new LinkedHashMap<>();
         for (Found found : late) {
             DefinitionRow definition = definitions.get(found.definition());

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.instances;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.operations.ModelVersion;
 import io.github.flowablepubsub.store.InstanceMapper;
 import java.util.Collection;
@@ -10,11 +11,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Looks up the model versions of many rows with one query, within a transaction. */
-final class ModelVersions {
+@Internal
+public final class ModelVersions {
     private ModelVersions() {}
 
     /** Returns the versions of the rows' process and case definitions by definition id, without deleted ones. */
-    static <T> Map<String, ModelVersion> byDefinition(
+    public static <T> Map<String, ModelVersion> byDefinition(
             InstanceMapper mapper, Collection<T> rows, Function<T, String> definition) {
         Set<String> ids = rows.stream().map(definition).collect(Collectors.toSet());
         Map<String, ModelVersion> versions = new HashMap<>();

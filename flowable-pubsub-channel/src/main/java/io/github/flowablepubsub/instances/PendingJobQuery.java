@@ -2,6 +2,7 @@ package io.github.flowablepubsub.instances;
 
 import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.operations.PendingJob;
 import io.github.flowablepubsub.store.InboxSession;
@@ -19,7 +20,8 @@ import org.flowable.engine.impl.util.CommandContextUtil;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the jobs that are due, and have neither finished nor failed, within a transaction. */
-final class PendingJobQuery {
+@Internal
+public final class PendingJobQuery {
 
     private final InboxSession session;
     private final ChannelRegistry channels;
@@ -30,21 +32,21 @@ final class PendingJobQuery {
             .getCurrentTime()
             .toInstant();
 
-    record Found(PendingJob job, Duration age, PendingJobRow row, String definition) {}
+    public record Found(PendingJob job, Duration age, PendingJobRow row, String definition) {}
 
     /**
      * Creates a query.
      *
-     * @param knownSince see {@link PendingJobMonitor#knownSince()}
+     * @param knownSince since when each job of the last periodic check has been due, by its correlation id
      */
-    PendingJobQuery(InboxSession session, ChannelRegistry channels, Map<String, Instant> knownSince) {
+    public PendingJobQuery(InboxSession session, ChannelRegistry channels, Map<String, Instant> knownSince) {
         this.session = session;
         this.channels = channels;
         this.knownSince = knownSince;
     }
 
     /** Returns the pending jobs of these instances, or with null those of all instances, oldest first. */
-    List<Found> find(@Nullable Collection<String> instances, int limit) {
+    public List<Found> find(@Nullable Collection<String> instances, int limit) {
         if (instances != null && instances.isEmpty()) {
             return List.of();
         }

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.instances;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.store.ProgressMapper;
 import java.util.HashMap;
 import java.util.List;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Caches the root causes of failed jobs, so that listing the failed jobs repeatedly reads each stack trace only once.
  * Thread safe.
  */
-final class RootCauseCache {
+@Internal
+public final class RootCauseCache {
 
     private record Trace(@Nullable String id, @Nullable Integer revision) {
 

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.instances;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.publisher.SendTasks;
@@ -26,20 +27,21 @@ import org.flowable.engine.impl.util.CommandContextUtil;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the jobs of send tasks that publish to Pub/Sub, within a transaction. */
-final class SendQuery {
+@Internal
+public final class SendQuery {
     private final InstanceMapper mapper;
     private final Definitions definitions = new Definitions();
     private final Set<String> outbound = new TreeSet<>();
     private final Map<String, Instant> pendingSince = new HashMap<>();
 
     /** What a send task publishes, and to which Pub/Sub channels. */
-    record Task(String event, List<String> channels, boolean awaitsReply) {
-        String channel() {
+    public record Task(String event, List<String> channels, boolean awaitsReply) {
+        public String channel() {
             return String.join(",", channels);
         }
     }
 
-    SendQuery(InboxSession session) {
+    public SendQuery(InboxSession session) {
         this.mapper = session.instances();
         CommandContextUtil.getEventRepositoryService()
                 .createChannelDefinitionQuery()
@@ -54,7 +56,7 @@ final class SendQuery {
      * Finds unsent events by instance or job; a null argument does not restrict the result. A limit of 0 only counts
      * them.
      */
-    Sends find(@Nullable Collection<String> instances, @Nullable String job, int limit) {
+    public Sends find(@Nullable Collection<String> instances, @Nullable String job, int limit) {
         if (outbound.isEmpty()) {
             return new Sends(List.of(), List.of());
         }
@@ -93,7 +95,7 @@ final class SendQuery {
      * Returns how long each channel's oldest pending send job has waited, as of the last {@link #find}. Channels
      * without a pending job are left out.
      */
-    Map<String, Duration> pendingAges() {
+    public Map<String, Duration> pendingAges() {
         Instant now = CommandContextUtil.getProcessEngineConfiguration()
                 .getClock()
                 .getCurrentTime()
@@ -125,7 +127,7 @@ final class SendQuery {
      * Returns the send task at an activity; empty unless it may publish to Pub/Sub. Expressions are not evaluated,
      * because they can call beans.
      */
-    Optional<Task> task(String definition, String activity) {
+    public Optional<Task> task(String definition, String activity) {
         if (!(definitions.element(definition, activity).orElse(null) instanceof SendEventServiceTask task)) {
             return Optional.empty();
         }

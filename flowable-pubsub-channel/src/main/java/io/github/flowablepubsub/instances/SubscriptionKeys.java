@@ -4,6 +4,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.correlation.NullKeys;
 import io.github.flowablepubsub.inbox.Keys;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * from the variables in the model's correlation expressions, and accepts the candidate with the stored hash. No
  * expression is evaluated, because that could call the application's beans.
  */
-final class SubscriptionKeys {
+@Internal
+public final class SubscriptionKeys {
     private static final int INSTANCES_PER_QUERY = 500;
     private static final int MAX_VARIABLES = 5000;
 
@@ -99,7 +101,7 @@ final class SubscriptionKeys {
      * Returns the event subscriptions whose instance's current variables yield this correlation key, even if the
      * instance subscribed with another key.
      */
-    List<WaitRow> havingValuesOf(String key, List<WaitRow> rows) {
+    public List<WaitRow> havingValuesOf(String key, List<WaitRow> rows) {
         Map<String, List<VariableText>> variables = variables(rows);
         return rows.stream()
                 .filter(row -> guess(row, variables.getOrDefault(row.instance(), List.of())).values().stream()
@@ -148,7 +150,7 @@ final class SubscriptionKeys {
      * Returns the combinations of values that the correlation parameters may have, guessed from the variables and the
      * business key. Each map has one value per parameter name.
      */
-    static List<Map<String, String>> combinations(
+    public static List<Map<String, String>> combinations(
             Map<String, String> parameters, List<VariableText> variables, @Nullable String businessKey) {
         List<Map<String, String>> combinations = parameters.isEmpty() ? List.of() : List.of(Map.of());
         for (var parameter : parameters.entrySet()) {
@@ -210,7 +212,7 @@ final class SubscriptionKeys {
                 .toList();
     }
 
-    static List<String> identifiers(String expression) {
+    public static List<String> identifiers(String expression) {
         return IDENTIFIER.matcher(expression).results().map(MatchResult::group).toList();
     }
 }

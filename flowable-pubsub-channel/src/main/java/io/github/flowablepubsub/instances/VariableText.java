@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.instances;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.store.VariableMapper.VariableRow;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -14,12 +15,13 @@ import org.flowable.variable.service.impl.types.StringType;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the columns of a variable's row into text, without calling the variable's type. */
-final class VariableText {
+@Internal
+public final class VariableText {
 
     private VariableText() {}
 
     /** Returns null for a value that is stored elsewhere, or in a format that only its type knows. */
-    static @Nullable String of(VariableRow row, VariableTypes types) {
+    public static @Nullable String of(VariableRow row, VariableTypes types) {
         if (!isFlowablesOwn(types.getVariableType(row.type()))) {
             return null;
         }

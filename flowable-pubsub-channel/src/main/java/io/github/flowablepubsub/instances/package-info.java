@@ -1,6 +1,6 @@
 /**
- * Queries process instances: what they wait for, what they have yet to send, their timelines and diagrams. Its monitors
- * run such queries periodically, for health, metrics and the log.
+ * Queries the state of process and case instances: what they wait for, what they have yet to send, and which of their
+ * jobs have failed or are late.
  */
 @NullMarked
 package io.github.flowablepubsub.instances;

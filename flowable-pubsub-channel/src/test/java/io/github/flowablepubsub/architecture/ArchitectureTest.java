@@ -72,6 +72,9 @@ class ArchitectureTest {
                                         "relay",
                                         "wakeup",
                                         "operations",
+                                        "monitoring",
+                                        "diagram",
+                                        "timeline",
                                         "instances",
                                         "retention")
                                 .contains(part(c.getPackageName())))

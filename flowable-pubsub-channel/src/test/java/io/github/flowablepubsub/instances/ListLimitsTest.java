@@ -13,6 +13,7 @@ import io.github.flowablepubsub.lab.ManyRows;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.QueryLimits;
 import io.github.flowablepubsub.modelcheck.Shop;
+import io.github.flowablepubsub.monitoring.InstanceMonitor;
 import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.LateJobs;
 import io.github.flowablepubsub.operations.PendingJob;
@@ -21,6 +22,7 @@ import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.SuspendedInstances;
 import io.github.flowablepubsub.retention.RetentionTest;
+import io.github.flowablepubsub.timeline.TimelineSearch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -130,7 +132,7 @@ class ListLimitsTest {
 
     @Test
     void listenersHearOfALimitedNumberOfOverdueWaits_andOnlyOnce() {
-        int limit = QueryLimits.of("instances.InstanceMonitor.MAX_TRACKED");
+        int limit = QueryLimits.of("monitoring.InstanceMonitor.MAX_TRACKED");
         rows.copy("ACT_RU_EVENT_SUBSCR", of(start(PROCESS, "late")), limit + 1, LONG_AGO);
         ChannelRegistry channels = new ChannelRegistry(name -> name);
         channels.reconcile(shop.registry());
@@ -172,7 +174,7 @@ class ListLimitsTest {
 
     @Test
     void overdueTokensBeyondTheLimitAreShownAsWaiting() {
-        int limit = QueryLimits.of("instances.ProgressReader.MAX_OVERDUE");
+        int limit = QueryLimits.of("diagram.ProgressReader.MAX_OVERDUE");
         String instance = start(PROCESS, "tokens");
         shop.database.update("update ACT_RU_EVENT_SUBSCR set " + LONG_AGO);
         rows.copy("ACT_RU_EXECUTION", of(instance) + " and ACT_ID_ = 'wait'", limit);
@@ -185,7 +187,7 @@ class ListLimitsTest {
 
     @Test
     void anInstancesProgressListsALimitedNumberOfCalledInstances() {
-        int limit = QueryLimits.of("instances.ProgressReader.MAX_CALLS");
+        int limit = QueryLimits.of("diagram.ProgressReader.MAX_CALLS");
         shop.deploy(
                 Models.chain("called", Models.userTask("work")),
                 Models.chain(

@@ -1,0 +1,67 @@
+package io.github.flowablepubsub.timeline;
+
+import com.google.common.base.Strings;
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.instances.Definitions;
+import io.github.flowablepubsub.instances.VariableText;
+import io.github.flowablepubsub.operations.InstanceVariables;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
+import io.github.flowablepubsub.store.InstanceMapper.InstanceTable;
+import io.github.flowablepubsub.store.VariableMapper.VariableRow;
+import java.util.List;
+import org.flowable.common.engine.impl.HasVariableTypes;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.variable.api.types.VariableTypes;
+
+/** Lists the variables of one process or case instance, within a transaction. */
+@Internal
+public final class VariableQuery {
+
+    private VariableQuery() {}
+
+    /** Returns no variables for an unknown instance. */
+    public static InstanceVariables find(InboxSession session, String id) {
+        for (InstanceTable table : TimelineSearch.instanceTables()) {
+            List<InstanceRow> found = session.instances().instances(table, false, List.of(id), 1);
+            if (!found.isEmpty()) {
+                return list(session, table, found.get(0));
+            }
+        }
+        return new InstanceVariables(List.of(), false);
+    }
+
+    private static InstanceVariables list(InboxSession session, InstanceTable table, InstanceRow instance) {
+        boolean isCase = table == InstanceTable.ACT_CMMN_RU_CASE_INST || table == InstanceTable.ACT_CMMN_HI_CASE_INST;
+        boolean history = table == InstanceTable.ACT_HI_PROCINST || table == InstanceTable.ACT_CMMN_HI_CASE_INST;
+        int limit = InstanceVariables.MAX_LISTED;
+        List<VariableRow> rows = isCase
+                ? session.variables().ofCase(instance.id(), history, limit + 1)
+                : session.variables().ofProcess(instance.id(), history, limit + 1);
+        VariableTypes types = variableTypes(isCase);
+        Definitions definitions = new Definitions();
+        List<InstanceVariables.Variable> variables = rows.stream()
+                .limit(limit)
+                .map(row -> new InstanceVariables.Variable(
+                        row.name(),
+                        row.type(),
+                        VariableText.of(row, types),
+                        row.local(),
+                        row.activity(),
+                        isCase
+                                ? Strings.emptyToNull(row.planItemName())
+                                : definitions.activityName(instance.definition(), row.activity())))
+                .toList();
+        return new InstanceVariables(variables, rows.size() > limit);
+    }
+
+    private static VariableTypes variableTypes(boolean isCase) {
+        ProcessEngineConfigurationImpl processes = CommandContextUtil.getProcessEngineConfiguration();
+        Object cases = processes.getEngineConfigurations().get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
+        return isCase && cases instanceof HasVariableTypes engine
+                ? engine.getVariableTypes()
+                : processes.getVariableTypes();
+    }
+}
