@@ -34,7 +34,7 @@ const CASES = {
     advised: "removeToken",
     unless: { tokens: [blocked] },
   },
-  instanceWithoutToken: {
+  strandedInstance: {
     given: { withoutToken: ["i1"], waiting: [] },
     headline: "Order has no token left in its process or in a sub-process, so it is stuck.",
     unless: { withoutToken: undefined },
@@ -194,9 +194,9 @@ const ARRIVALS = ["queuedMessage", "blockedToken", "deliveredElsewhere", "discar
  * The default is the facts of both cases together.
  */
 const PRECEDENCE = [
-  [["surplusToken"], ["instanceWithoutToken", "missedMessage", "secondAnswer", "parkedMessage", "failingMessage"]],
+  [["surplusToken"], ["strandedInstance", "missedMessage", "secondAnswer", "parkedMessage", "failingMessage"]],
   [["surplusToken"], ["parkedCopy", ...JOBS, ...BLOCKS, ...ARRIVALS, "overdueMessage"]],
-  [["instanceWithoutToken"], ["missedMessage", "parkedMessage", "overdueMessage", "ordinaryWait"]],
+  [["strandedInstance"], ["missedMessage", "parkedMessage", "overdueMessage", "ordinaryWait"]],
   [["missedMessage"], ["lateMessage", "parkedMessage"], { ...missed, ...ended, messages: [expired] }],
   [["lateMessage"], ["parkedMessage", "withoutRunningInstance"], { ...ended, messages: [expired] }],
   [["secondAnswer"], ["parkedMessage"], ambiguous],

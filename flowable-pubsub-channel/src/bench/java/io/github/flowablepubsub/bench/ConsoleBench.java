@@ -124,9 +124,9 @@ final class ConsoleBench {
             monitor.check();
             return monitor.status().jobBacklog().late();
         });
-        measure("check for instances without a token", monitor::checkTokens);
+        measure("check for stranded instances", monitor::checkStranded);
         ConsoleData.addJoins(node, db);
-        measure("the same check, each instance with a token at a join", monitor::checkTokens);
+        measure("the same check, each instance with a token at a join", monitor::checkStranded);
         events.close();
     }
 

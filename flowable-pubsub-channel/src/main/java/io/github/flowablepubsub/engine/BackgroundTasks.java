@@ -34,7 +34,7 @@ final class BackgroundTasks {
      */
     private static final int PAUSE_READS_PER_INSTANCE_CHECK = 6;
 
-    /** The check for instances without a token reads all executions, so by default it runs only every five minutes. */
+    /** The check for stranded instances reads all executions, so by default it runs only every five minutes. */
     private static final int PAUSE_READS_PER_TOKEN_CHECK = 60;
 
     private static final Duration MARK_INTERVAL = Duration.ofSeconds(1);
@@ -80,8 +80,8 @@ final class BackgroundTasks {
                 node.monitor::check);
         every(
                 pauses.multipliedBy(PAUSE_READS_PER_TOKEN_CHECK),
-                "check for instances without a token",
-                node.monitor::checkTokens);
+                "check for stranded instances",
+                node.monitor::checkStranded);
         every(fullSweep, "read the deployed channels", channels::refresh);
         every(fullSweep, "read the channels of other tenants' schemas", channels::reportOtherSchemas);
         every(fullSweep, "summarize the log", node.delivery.reporter()::summarize);

@@ -5,7 +5,6 @@ import io.github.flowablepubsub.diagram.DiagramReader;
 import io.github.flowablepubsub.diagram.ProgressReader;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.WaitingInstance;
-import io.github.flowablepubsub.instances.EmptyScopeQuery;
 import io.github.flowablepubsub.instances.FailedJobGroups;
 import io.github.flowablepubsub.instances.FailedJobQuery;
 import io.github.flowablepubsub.instances.InstanceKeys;
@@ -13,6 +12,7 @@ import io.github.flowablepubsub.instances.LateJobGroups;
 import io.github.flowablepubsub.instances.PendingJobQuery;
 import io.github.flowablepubsub.instances.RootCauseCache;
 import io.github.flowablepubsub.instances.SendQuery;
+import io.github.flowablepubsub.instances.StrandedQuery;
 import io.github.flowablepubsub.instances.SuspendedQuery;
 import io.github.flowablepubsub.instances.WaitQuery;
 import io.github.flowablepubsub.monitoring.InstanceMonitor;
@@ -32,7 +32,7 @@ import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceTable;
 import io.github.flowablepubsub.store.InstanceMapper.WaitCursor;
-import io.github.flowablepubsub.store.ProgressMapper.EmptyScope;
+import io.github.flowablepubsub.store.ProgressMapper.StrandedScope;
 import io.github.flowablepubsub.support.Texts;
 import io.github.flowablepubsub.timeline.KeyChange;
 import io.github.flowablepubsub.timeline.SimilarKeys;
@@ -167,7 +167,7 @@ final class EngineInstanceQueries implements InstanceQueries {
     private Timeline withStalls(InboxSession session, Timeline timeline) {
         List<String> instances =
                 timeline.instances().stream().map(Timeline.Instance::id).toList();
-        List<EmptyScope> stranded = EmptyScopeQuery.among(session, instances);
+        List<StrandedScope> stranded = StrandedQuery.among(session, instances);
         return new Timeline(
                 timeline.entries(),
                 timeline.instances(),
@@ -180,8 +180,8 @@ final class EngineInstanceQueries implements InstanceQueries {
                 monitor.pendingJobs(session).find(instances, TimelineSearch.MAX_ENTRIES).stream()
                         .map(PendingJobQuery.Found::job)
                         .toList(),
-                stranded.stream().map(EmptyScope::instance).toList(),
-                EmptyScopeQuery.joinsOf(stranded));
+                stranded.stream().map(StrandedScope::instance).toList(),
+                StrandedQuery.joinsOf(stranded));
     }
 
     @Override

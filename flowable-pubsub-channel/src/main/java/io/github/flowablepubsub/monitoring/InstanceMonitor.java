@@ -46,7 +46,7 @@ public final class InstanceMonitor {
     private final ChannelRegistry channels;
     private final EventPublisher events;
     private final PendingJobMonitor pendingJobs;
-    private final TokenMonitor tokens;
+    private final StrandedMonitor stranded;
     private Set<String> reported = Set.of();
     private volatile InstanceStatus status = new InstanceStatus(Map.of(), List.of());
 
@@ -55,7 +55,7 @@ public final class InstanceMonitor {
         this.channels = channels;
         this.events = events;
         this.pendingJobs = new PendingJobMonitor(transactions, channels, MAX_LINES);
-        this.tokens = new TokenMonitor(transactions, channels, MAX_LINES);
+        this.stranded = new StrandedMonitor(transactions, channels, MAX_LINES);
     }
 
     /** Returns a query that knows how long the jobs of the last check have been due. */
@@ -87,7 +87,7 @@ public final class InstanceMonitor {
         InstanceStatus.JobBacklog backlog = pendingJobs.check();
         status = transactions.call(session -> {
             SendQuery sends = new SendQuery(session);
-            TokenMonitor.Result stranded = tokens.last();
+            StrandedMonitor.Result found = stranded.last();
             return new InstanceStatus(
                     counts,
                     sends.find(null, null, 0).channels(),
@@ -95,15 +95,15 @@ public final class InstanceMonitor {
                     new FailedJobGroups(session, channels).counts(),
                     WaitGroups.notCounted(channels),
                     backlog,
-                    stranded.ids().size(),
-                    stranded.check());
+                    found.ids().size(),
+                    found.check());
         });
     }
 
     /** Counts the stranded instances, which reads all executions. The next {@link #check} publishes the count. */
-    public long checkTokens() {
-        tokens.check();
-        return tokens.last().ids().size();
+    public long checkStranded() {
+        stranded.check();
+        return stranded.last().ids().size();
     }
 
     private Overdue findOverdue(InboxSession session) {

@@ -273,7 +273,7 @@ public interface ProgressMapper {
      *
      * @param join one of the gateways at which its tokens wait; null if it has no token
      */
-    record EmptyScope(
+    record StrandedScope(
             String instance,
             String definition,
             @Nullable String root,
@@ -291,12 +291,12 @@ public interface ProgressMapper {
      * first.
      *
      * @param instances null for all instances
-     * @param skipped the {@linkplain EmptyScope#group groups} to leave out
+     * @param skipped the {@linkplain StrandedScope#group groups} to leave out
      * @param subProcesses the sub-processes to check, as {@code definition|subProcess}
      * @param boundaryEvents their boundary events, as {@code definition|subProcess|event}
      * @param joins the parallel gateways, as {@code definition|gateway}
      */
-    List<EmptyScope> emptyScopes(
+    List<StrandedScope> strandedScopes(
             @Nullable Collection<String> instances,
             Collection<String> skipped,
             Collection<String> subProcesses,

@@ -373,7 +373,7 @@
         One statement, so that it misses no token or job that is moving. An event scope listens, and is no token. The inner
         limit makes the database drop the scopes that have a token first, instead of looking for the jobs of all.
     -->
-    <select id="emptyScopes" resultType="io.github.flowablepubsub.store.ProgressMapper$EmptyScope" flushCache="true">
+    <select id="strandedScopes" resultType="io.github.flowablepubsub.store.ProgressMapper$StrandedScope" flushCache="true">
         select s.PROC_INST_ID_, s.PROC_DEF_ID_, <include refid="rootOfScope"/> ROOT_,
             (select min(c.ACT_ID_) from ${prefix}ACT_RU_EXECUTION c where <include refid="isInactiveToken"/>) JOIN_,
             (select e.BUSINESS_KEY_ from ${prefix}ACT_RU_EXECUTION e where e.ID_ = s.PROC_INST_ID_) BUSINESS_KEY_

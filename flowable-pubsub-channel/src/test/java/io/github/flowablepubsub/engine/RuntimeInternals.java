@@ -13,9 +13,9 @@ public final class RuntimeInternals {
         return runtime.capacity().isIdle();
     }
 
-    /** Runs the periodic check for instances without a token now, and returns the count that the gauge would show. */
-    public static long countWithoutToken(PubSubRuntime runtime) {
-        runtime.monitor().checkTokens();
+    /** Runs the periodic check for stranded instances now, and returns the count that the gauge would show. */
+    public static long countStranded(PubSubRuntime runtime) {
+        runtime.monitor().checkStranded();
         runtime.monitor().check();
         return runtime.instanceStatus().withoutToken();
     }

@@ -63,7 +63,7 @@ class DocumentedSqlTest {
                         "message",
                         "before",
                         "subscriptions",
-                        "without-token", // WithoutTokenContract runs it
+                        "without-token", // StrandedContract runs it
                         "repair",
                         "repair-many",
                         "discard",

@@ -3,9 +3,9 @@ package io.github.flowablepubsub.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.engine.RuntimeInternals;
-import io.github.flowablepubsub.lab.EmptyScopeRepair;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.lab.StrandedRepair;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -50,9 +50,9 @@ final class BranchRace {
     static void assertShippedOrReported(Cluster cluster, Dice dice, int orders) {
         assertReported(cluster, orders - shipped(cluster).size());
 
-        EmptyScopeRepair.find(cluster.database)
+        StrandedRepair.find(cluster.database)
                 .forEach(scope ->
-                        EmptyScopeRepair.repair(cluster.node(dice.node()).engine.getManagementService(), scope));
+                        StrandedRepair.repair(cluster.node(dice.node()).engine.getManagementService(), scope));
 
         assertThat(shipped(cluster)).hasSize(orders).doesNotHaveDuplicates();
         assertReported(cluster, 0);
@@ -81,7 +81,7 @@ final class BranchRace {
 
     private static void assertReported(Cluster cluster, long stuck) {
         assertThat(cluster.nodes())
-                .extracting(node -> RuntimeInternals.countWithoutToken(node.pubsub))
+                .extracting(node -> RuntimeInternals.countStranded(node.pubsub))
                 .containsOnly(stuck);
     }
 }

@@ -86,7 +86,7 @@ class InterruptedRecipesTest {
     }
 
     private static void assertNoAlert(WaitingRecipe recipe, String bpmn, Consumer<RecipeLab> rest) {
-        Runnable notStranded = () -> assertThat(RuntimeInternals.countWithoutToken(order.lab.node.pubsub))
+        Runnable notStranded = () -> assertThat(RuntimeInternals.countStranded(order.lab.node.pubsub))
                 .isZero();
         order.start(recipe, bpmn);
         try (LogLines log = new LogLines()) {

@@ -19,7 +19,7 @@ import { orderOf } from "./order.js";
 import { findOtherProblems } from "./other-problems.js";
 import { findPossibleCauses } from "./possible-causes.js";
 import { describeReceivers, reachedCancelled } from "./receivers.js";
-import { blockedToken, instanceWithoutToken, secondAnswer, surplusToken } from "./token-verdicts.js";
+import { blockedToken, secondAnswer, strandedInstance, surplusToken } from "./token-verdicts.js";
 import {
   ordinaryWait,
   otherMessageThanOverdue,
@@ -39,7 +39,7 @@ export const VERDICTS = [
   surplusToken,
 
   // The order never reaches its next waits, which explains why their messages find no receiver.
-  instanceWithoutToken,
+  strandedInstance,
 
   // These messages may be parked, but the usual advice to repair and retry them would be wrong. A missed message of an
   // ended order also looks late, although the order needed it.

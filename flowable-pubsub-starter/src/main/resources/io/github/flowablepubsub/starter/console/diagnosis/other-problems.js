@@ -13,7 +13,7 @@ const MAX_PER_KIND = 5;
 
 /** @type {Record<string, (facts: Facts) => OtherProblem[]>} */
 const KINDS = {
-  "stuck instance": instancesWithoutToken,
+  "stuck instance": strandedInstances,
   "parked message": parkedMessages,
   "failing message": failingMessages,
   "failed job": failedJobs,
@@ -47,7 +47,7 @@ function aboutRow(row, fact) {
 }
 
 /** @param {Facts} facts */
-function instancesWithoutToken(facts) {
+function strandedInstances(facts) {
   const { withoutToken = [], order } = facts;
   return withoutToken.map((id) => ({
     about: order.instance(id),

@@ -99,7 +99,7 @@ export function secondAnswer({ messages, entries, order }) {
  * @param {Facts} facts
  * @returns {Verdict | undefined}
  */
-export function instanceWithoutToken(facts) {
+export function strandedInstance(facts) {
   const { withoutToken: [id] = [], strandedAt, order } = facts;
   if (!id) {
     return undefined;

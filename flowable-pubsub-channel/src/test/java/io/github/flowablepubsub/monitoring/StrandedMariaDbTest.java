@@ -4,9 +4,10 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import org.junit.jupiter.api.Tag;
 
 @Tag("extended")
-class WithoutTokenPostgresTest extends WithoutTokenContract {
+@Tag("mariadb")
+class StrandedMariaDbTest extends StrandedContract {
     @Override
     TestDatabase kind() {
-        return TestDatabase.POSTGRES;
+        return TestDatabase.MARIADB;
     }
 }

@@ -12,8 +12,8 @@ import org.flowable.engine.impl.persistence.entity.ExecutionEntityManager;
 import org.flowable.engine.impl.util.CommandContextUtil;
 
 /** The steps of the manual's entry "An instance is stranded". */
-public final class EmptyScopeRepair {
-    private EmptyScopeRepair() {}
+public final class StrandedRepair {
+    private StrandedRepair() {}
 
     /** Returns the ids of the scopes that the manual's query finds. */
     public static List<String> find(Database database) {

@@ -3,8 +3,8 @@ package io.github.flowablepubsub.instances;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.store.ProgressMapper.EmptyScope;
 import io.github.flowablepubsub.store.ProgressMapper.ModelPlace;
+import io.github.flowablepubsub.store.ProgressMapper.StrandedScope;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -30,26 +30,27 @@ import org.slf4j.LoggerFactory;
  * join waits for ever if one of its branches has ended elsewhere.
  */
 @Internal
-public final class EmptyScopeQuery {
-    private static final Logger log = LoggerFactory.getLogger(EmptyScopeQuery.class);
+public final class StrandedQuery {
+    /** Applications may filter on this name. */
+    private static final Logger log = LoggerFactory.getLogger("io.github.flowablepubsub.instances.EmptyScopeQuery");
 
     private static final int MAX_SCOPES = 10_000;
 
-    private EmptyScopeQuery() {}
+    private StrandedQuery() {}
 
     /**
      * Returns one scope of each stranded instance whose process uses a Pub/Sub channel, newest first. If the scopes of
      * other processes use up the limit, the search is repeated without those processes.
      */
-    public static List<EmptyScope> monitored(InboxSession session, ChannelRegistry channels) {
+    public static List<StrandedScope> monitored(InboxSession session, ChannelRegistry channels) {
         PubSubProcesses processes = new PubSubProcesses(channels, new SendQuery(session));
-        Predicate<EmptyScope> isMonitored = scope -> processes.include(scope.definition(), scope.root());
+        Predicate<StrandedScope> isMonitored = scope -> processes.include(scope.definition(), scope.root());
         Set<String> skipped = new HashSet<>();
         while (true) {
-            List<EmptyScope> scopes = find(session, null, skipped);
+            List<StrandedScope> scopes = find(session, null, skipped);
             List<String> others = scopes.stream()
                     .filter(isMonitored.negate())
-                    .map(EmptyScope::group)
+                    .map(StrandedScope::group)
                     .toList();
             if (scopes.size() < MAX_SCOPES || !skipped.addAll(others)) {
                 return onePerInstance(scopes).stream().filter(isMonitored).toList();
@@ -58,14 +59,14 @@ public final class EmptyScopeQuery {
     }
 
     /** Returns one scope of each of the given instances that is stranded. */
-    public static List<EmptyScope> among(InboxSession session, Collection<String> instances) {
+    public static List<StrandedScope> among(InboxSession session, Collection<String> instances) {
         return instances.isEmpty() ? List.of() : onePerInstance(find(session, instances, Set.of()));
     }
 
     /** Returns the joins of those scopes that wait at one, by instance. */
-    public static Map<String, String> joinsOf(List<EmptyScope> scopes) {
+    public static Map<String, String> joinsOf(List<StrandedScope> scopes) {
         Map<String, String> joins = new HashMap<>();
-        for (EmptyScope scope : scopes) {
+        for (StrandedScope scope : scopes) {
             if (scope.join() != null) {
                 joins.put(scope.instance(), scope.join());
             }
@@ -73,14 +74,14 @@ public final class EmptyScopeQuery {
         return joins;
     }
 
-    private static List<EmptyScope> onePerInstance(List<EmptyScope> scopes) {
-        Map<String, EmptyScope> first = new LinkedHashMap<>();
+    private static List<StrandedScope> onePerInstance(List<StrandedScope> scopes) {
+        Map<String, StrandedScope> first = new LinkedHashMap<>();
         scopes.forEach(scope -> first.putIfAbsent(scope.instance(), scope));
         return List.copyOf(first.values());
     }
 
     /** Only the model tells a sub-process's tokens from its boundary events: both are child executions. */
-    private static List<EmptyScope> find(
+    private static List<StrandedScope> find(
             InboxSession session, @Nullable Collection<String> instances, Set<String> skipped) {
         Definitions definitions = new Definitions();
         List<String> subProcesses = new ArrayList<>();
@@ -98,7 +99,8 @@ public final class EmptyScopeQuery {
             }
         }
         return session.progress()
-                .emptyScopes(instances, skipped, subProcesses, boundaryEvents, joins, WaitQuery.hasCases(), MAX_SCOPES);
+                .strandedScopes(
+                        instances, skipped, subProcesses, boundaryEvents, joins, WaitQuery.hasCases(), MAX_SCOPES);
     }
 
     /** One unreadable model of the application must not hide the stuck instances of all others. */

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(OnMySql.class)
 @Tag("extended")
 @Tag("further-database")
-class WithoutTokenMySqlTest extends WithoutTokenContract {
+class StrandedMySqlTest extends StrandedContract {
     @Override
     TestDatabase kind() {
         return TestDatabase.MARIADB;

@@ -6,16 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.engine.RuntimeInternals;
 import io.github.flowablepubsub.lab.CommitBarrier;
-import io.github.flowablepubsub.lab.EmptyScopeRepair;
 import io.github.flowablepubsub.lab.Instances;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.ManualJobs;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.StrandedRepair;
 import io.github.flowablepubsub.operations.InstanceStatus.StrandedInstance;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.store.ProgressMapper.EmptyScope;
+import io.github.flowablepubsub.store.ProgressMapper.StrandedScope;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Strands instances without a token or at a join, and follows the manual's repairs. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class WithoutTokenContract {
+abstract class StrandedContract {
     private static final String WAIT = Models.catchEvent("wait");
     private static final String SHIP = Models.service("ship", "ship");
     private static final String CALL =
@@ -160,7 +160,7 @@ abstract class WithoutTokenContract {
         assertThat(lab.node.pubsub.inbox().search(caller).strandedAt()).isEmpty();
         assertThat(shipments).hasValue(0);
 
-        EmptyScopeRepair.repair(management, Iterables.getOnlyElement(EmptyScopeRepair.find(lab.database)));
+        StrandedRepair.repair(management, Iterables.getOnlyElement(StrandedRepair.find(lab.database)));
         jobs.runAll();
 
         assertThat(runtime.createProcessInstanceQuery().count()).isZero();
@@ -207,10 +207,10 @@ abstract class WithoutTokenContract {
         Timeline timeline = lab.node.pubsub.inbox().search(caller);
         assertThat(timeline.withoutToken()).containsExactly(called);
         assertThat(timeline.strandedAt()).isEqualTo(Map.of(called, "join"));
-        String scope = EmptyScopeRepair.find(lab.database).get(0);
-        assertThatThrownBy(() -> EmptyScopeRepair.repair(management, scope)).hasMessageContaining("has a token");
+        String scope = StrandedRepair.find(lab.database).get(0);
+        assertThatThrownBy(() -> StrandedRepair.repair(management, scope)).hasMessageContaining("has a token");
 
-        EmptyScopeRepair.repairJoins(lab.database, runtime);
+        StrandedRepair.repairJoins(lab.database, runtime);
         assertThatTheOrderEnds(1);
     }
 
@@ -224,7 +224,7 @@ abstract class WithoutTokenContract {
         jobs.runAll();
         assertThat(counted()).isEqualTo(1);
 
-        EmptyScopeRepair.repairJoins(lab.database, runtime);
+        StrandedRepair.repairJoins(lab.database, runtime);
         jobs.runAll();
 
         assertThat(counted()).isZero();
@@ -244,7 +244,7 @@ abstract class WithoutTokenContract {
         jobs.runAll();
 
         assertThat(counted()).isEqualTo(1);
-        EmptyScopeRepair.repairJoins(lab.database, runtime);
+        StrandedRepair.repairJoins(lab.database, runtime);
         assertThatTheOrderEnds(1);
     }
 
@@ -276,7 +276,7 @@ abstract class WithoutTokenContract {
         assertThat(counted()).isEqualTo(1);
         assertThat(shipments).hasValue(0);
 
-        EmptyScopeRepair.repair(management, Iterables.getOnlyElement(EmptyScopeRepair.find(lab.database)));
+        StrandedRepair.repair(management, Iterables.getOnlyElement(StrandedRepair.find(lab.database)));
 
         assertThatTheOrderEnds(0);
     }
@@ -306,7 +306,7 @@ abstract class WithoutTokenContract {
     void aProcessThatUsesNoChannelIsNotCounted() {
         startWithoutToken("<receiveTask id=\"wait\"/>");
 
-        assertThat(EmptyScopeRepair.find(lab.database)).hasSize(1);
+        assertThat(StrandedRepair.find(lab.database)).hasSize(1);
         assertThat(counted()).isZero();
     }
 
@@ -316,17 +316,17 @@ abstract class WithoutTokenContract {
         String alone = lab.startOrder("called", "alone");
         lab.database.update("delete from ACT_RU_EXECUTION where ACT_ID_ = 'wait'");
 
-        List<EmptyScope> scopes = scopesExcept(List.of());
+        List<StrandedScope> scopes = scopesExcept(List.of());
 
-        assertThat(scopes).extracting(EmptyScope::instance).containsExactlyInAnyOrder(called, alone);
+        assertThat(scopes).extracting(StrandedScope::instance).containsExactlyInAnyOrder(called, alone);
         assertThat(scopesExcept(List.of(scopes.get(0).group()))).containsExactly(scopes.get(1));
         assertThat(scopesExcept(List.of(scopes.get(1).group()))).containsExactly(scopes.get(0));
     }
 
-    private List<EmptyScope> scopesExcept(List<String> groups) {
+    private List<StrandedScope> scopesExcept(List<String> groups) {
         List<String> none = List.of();
-        return management.executeCommand(
-                command -> InboxSession.of(command).progress().emptyScopes(null, groups, none, none, none, false, 10));
+        return management.executeCommand(command ->
+                InboxSession.of(command).progress().strandedScopes(null, groups, none, none, none, false, 10));
     }
 
     @Test
@@ -334,7 +334,7 @@ abstract class WithoutTokenContract {
         String caller = startCaller(CALL, Models.chainOf(subProcess("", inner(WAIT))) + LISTENER);
 
         for (String execution : lab.database.strings("select ID_ from ACT_RU_EXECUTION where IS_SCOPE_")) {
-            assertThatThrownBy(() -> EmptyScopeRepair.repair(management, execution))
+            assertThatThrownBy(() -> StrandedRepair.repair(management, execution))
                     .hasMessageContaining("has a token");
         }
         assertThat(shipments).hasValue(0);
@@ -358,7 +358,7 @@ abstract class WithoutTokenContract {
                 runtime.createExecutionQuery().activityId("sub").singleResult().getId();
 
         assertThat(counted()).isZero();
-        assertThatThrownBy(() -> EmptyScopeRepair.repair(management, scope)).hasMessageContaining("has a token");
+        assertThatThrownBy(() -> StrandedRepair.repair(management, scope)).hasMessageContaining("has a token");
     }
 
     static Stream<Named<String>> healthy() {
@@ -523,11 +523,11 @@ abstract class WithoutTokenContract {
         assertThat(counted()).isZero();
         assertThat(warnings()).isEmpty();
         assertThat(lab.node.pubsub.inbox().search(caller).withoutToken()).isEmpty();
-        assertThat(EmptyScopeRepair.find(lab.database)).as("the manual's query").isEmpty();
+        assertThat(StrandedRepair.find(lab.database)).as("the manual's query").isEmpty();
     }
 
     long counted() {
-        return RuntimeInternals.countWithoutToken(lab.node.pubsub);
+        return RuntimeInternals.countStranded(lab.node.pubsub);
     }
 
     List<String> warnings() {

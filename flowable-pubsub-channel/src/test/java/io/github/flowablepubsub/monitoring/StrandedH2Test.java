@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("extended")
-class WithoutTokenH2Test extends WithoutTokenContract {
+class StrandedH2Test extends StrandedContract {
     @Override
     TestDatabase kind() {
         return TestDatabase.H2;
@@ -22,7 +22,7 @@ class WithoutTokenH2Test extends WithoutTokenContract {
 
     @Test
     void theCountAndTheWarningAreLimited() {
-        int limit = QueryLimits.of("instances.EmptyScopeQuery.MAX_SCOPES");
+        int limit = QueryLimits.of("instances.StrandedQuery.MAX_SCOPES");
         String instance = startWithoutToken(Models.catchEvent("wait"));
         new ManyRows(lab.database).copy("ACT_RU_EXECUTION", "1 = 1", limit, "PROC_INST_ID_ = ID_ || '-' || X");
         try {
@@ -38,7 +38,7 @@ class WithoutTokenH2Test extends WithoutTokenContract {
 
     @Test
     void manyNewerStallsOfAProcessThatUsesNoChannelHideNoOrder() {
-        int limit = QueryLimits.of("instances.EmptyScopeQuery.MAX_SCOPES");
+        int limit = QueryLimits.of("instances.StrandedQuery.MAX_SCOPES");
         startWithoutToken(Models.catchEvent("wait"));
         String unrelated = startWithoutToken("<receiveTask id=\"wait\"/>");
         new ManyRows(lab.database)

@@ -3,12 +3,12 @@ package io.github.flowablepubsub.monitoring;
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.instances.Definitions;
-import io.github.flowablepubsub.instances.EmptyScopeQuery;
 import io.github.flowablepubsub.instances.InstanceKeys;
+import io.github.flowablepubsub.instances.StrandedQuery;
 import io.github.flowablepubsub.operations.InstanceStatus.StrandedInstance;
 import io.github.flowablepubsub.operations.InstanceStatus.TokenCheck;
 import io.github.flowablepubsub.store.InboxTransactions;
-import io.github.flowablepubsub.store.ProgressMapper.EmptyScope;
+import io.github.flowablepubsub.store.ProgressMapper.StrandedScope;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Counts the stranded process instances, and logs a warning when it finds further ones. */
-final class TokenMonitor {
+final class StrandedMonitor {
     /** Applications may filter on this name. */
     private static final Logger log = LoggerFactory.getLogger("io.github.flowablepubsub.instances.TokenMonitor");
 
@@ -31,7 +31,7 @@ final class TokenMonitor {
     /** The ids of all instances that a check has found, newest first, and what operators see of that check. */
     record Result(List<String> ids, @Nullable TokenCheck check) {}
 
-    TokenMonitor(InboxTransactions transactions, ChannelRegistry channels, int maxIds) {
+    StrandedMonitor(InboxTransactions transactions, ChannelRegistry channels, int maxIds) {
         this.transactions = transactions;
         this.channels = channels;
         this.maxIds = maxIds;
@@ -60,19 +60,19 @@ final class TokenMonitor {
 
     private Result find() {
         Instant now = transactions.call(session -> session.inbox().now().toInstant());
-        List<EmptyScope> scopes = transactions.call(session -> EmptyScopeQuery.monitored(session, channels));
+        List<StrandedScope> scopes = transactions.call(session -> StrandedQuery.monitored(session, channels));
         return new Result(
-                scopes.stream().map(EmptyScope::instance).toList(),
+                scopes.stream().map(StrandedScope::instance).toList(),
                 new TokenCheck(now, describe(scopes.stream().limit(maxIds).toList())));
     }
 
-    private List<StrandedInstance> describe(List<EmptyScope> scopes) {
+    private List<StrandedInstance> describe(List<StrandedScope> scopes) {
         if (scopes.isEmpty()) {
             return List.of();
         }
         Map<String, String> names = transactions.call(
-                session -> Definitions.names(session, Lists.transform(scopes, EmptyScope::definition)));
-        Map<String, String> keys = correlationKeys(Lists.transform(scopes, EmptyScope::instance));
+                session -> Definitions.names(session, Lists.transform(scopes, StrandedScope::definition)));
+        Map<String, String> keys = correlationKeys(Lists.transform(scopes, StrandedScope::instance));
         return scopes.stream()
                 .map(scope -> new StrandedInstance(
                         scope.instance(),

@@ -4,10 +4,9 @@ import io.github.flowablepubsub.testdb.TestDatabase;
 import org.junit.jupiter.api.Tag;
 
 @Tag("extended")
-@Tag("mariadb")
-class WithoutTokenMariaDbTest extends WithoutTokenContract {
+class StrandedPostgresTest extends StrandedContract {
     @Override
     TestDatabase kind() {
-        return TestDatabase.MARIADB;
+        return TestDatabase.POSTGRES;
     }
 }
