@@ -57,13 +57,25 @@ public record EnteredFor(String hash, @Nullable Long seenUntil) {
 
     /**
      * Returns the matching event subscriptions that the manually entered message may trigger. The message replaces the
-     * publisher's message, so other processes receive it too. A broadcast reaches only this wait, because the other
-     * receivers may already have received the publisher's message.
+     * publisher's message, so other processes receive it too. A broadcast reaches only the call hierarchy of this
+     * wait's instance, because other instances may already have received the publisher's message. Within that hierarchy
+     * it reaches every wait: a cancellation must end them all, and a second entry would be a duplicate.
      */
-    List<EventSubscription> eligible(List<EventSubscription> matches, Cardinality cardinality) {
-        return cardinality == Cardinality.ALL
-                ? matches.stream().filter(this::is).toList()
-                : matches;
+    List<EventSubscription> eligible(List<EventSubscription> matches, Cardinality cardinality, Callers callers) {
+        if (cardinality != Cardinality.ALL) {
+            return matches;
+        }
+        List<EventSubscription> waits = matches.stream()
+                .filter(match -> Receivers.instance(match) != null)
+                .toList();
+        return waits.stream()
+                .filter(this::is)
+                .findFirst()
+                .map(callers::topmost)
+                .map(root -> waits.stream()
+                        .filter(wait -> callers.topmost(wait).equals(root))
+                        .toList())
+                .orElse(List.of());
     }
 
     boolean is(EventSubscription receiver) {

@@ -8,6 +8,7 @@ import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
+import java.util.Comparator;
 import java.util.List;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventsubscription.api.EventSubscription;
@@ -63,15 +64,21 @@ public final class ReceiverQueries {
 
     /**
      * Returns the event subscriptions that match an event now, start events included. If an operator entered the
-     * message for a wait, returns only the subscriptions that would receive the message or make it ambiguous.
+     * message for a wait, returns only the subscriptions that would receive the message or make it ambiguous, and
+     * lists that wait first.
      */
-    public List<Subscription> matching(
-            RegisteredChannel channel, EventInstance event, @Nullable EnteredFor wait, int limit) {
+    public Matches matching(RegisteredChannel channel, EventInstance event, @Nullable EnteredFor wait, int limit) {
         List<EventSubscription> matches = search.matches(channel, event);
         if (wait != null) {
             ReceiverSelection choice = search.select(matches, channel.config().policy(event.getEventKey()), wait);
-            matches = choice.ambiguous().isEmpty() ? choice.chosen() : choice.ambiguous();
+            matches = (choice.ambiguous().isEmpty() ? choice.chosen() : choice.ambiguous())
+                    .stream()
+                            .sorted(Comparator.comparing(match -> !wait.is(match)))
+                            .toList();
         }
-        return matches.stream().limit(limit).map(receivers::details).toList();
+        return new Matches(matches.stream().limit(limit).map(receivers::details).toList(), matches.size());
     }
+
+    /** The first matching event subscriptions, and the number of all. */
+    public record Matches(List<Subscription> listed, int count) {}
 }

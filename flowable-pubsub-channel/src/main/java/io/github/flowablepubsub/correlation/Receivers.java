@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.flowable.bpmn.model.BoundaryEvent;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.bpmn.model.StartEvent;
@@ -212,6 +213,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     /** Loads the details of an event subscription that are shown to operators. */
     Subscription details(EventSubscription subscription) {
         String instance = instance(subscription);
+        FlowElement element = element(subscription);
         return new Subscription(
                 subscription.getId(),
                 subscription.getEventType(),
@@ -223,17 +225,25 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                 subscription.getActivityId(),
                 instance == null ? null : businessKey(subscription, instance),
                 subscription.getCreated().toInstant(),
-                activityName(subscription));
+                element == null
+                                || element.getName() == null
+                                || element.getName().isBlank()
+                        ? null
+                        : element.getName(),
+                instance != null && isNonInterrupting(element));
     }
 
-    private @Nullable String activityName(EventSubscription subscription) {
+    private static boolean isNonInterrupting(@Nullable FlowElement element) {
+        return (element instanceof BoundaryEvent boundary && !boundary.isCancelActivity())
+                || (element instanceof StartEvent start && !start.isInterrupting());
+    }
+
+    private @Nullable FlowElement element(EventSubscription subscription) {
         String definition = definitionId(subscription);
         if (isCase(subscription) || definition == null || subscription.getActivityId() == null) {
             return null;
         }
-        FlowElement element =
-                ProcessDefinitionUtil.getProcess(definition).getFlowElement(subscription.getActivityId(), true);
-        return element == null || element.getName() == null || element.getName().isBlank() ? null : element.getName();
+        return ProcessDefinitionUtil.getProcess(definition).getFlowElement(subscription.getActivityId(), true);
     }
 
     private @Nullable String businessKey(EventSubscription waiting, String instanceId) {

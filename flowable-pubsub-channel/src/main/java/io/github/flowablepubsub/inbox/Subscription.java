@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param execution id of the execution or plan item instance; null for a start event
  * @param since when it was created, by the engine's clock
  * @param activityName the activity's name in the BPMN model; null if it has none
+ * @param nonInterrupting whether it belongs to a non-interrupting boundary event or event sub-process, which keeps
+ *     waiting after a message; false for a case
  */
 public record Subscription(
         String id,
@@ -25,9 +27,38 @@ public record Subscription(
         @Nullable String activity,
         @Nullable String businessKey,
         @Nullable Instant since,
-        @Nullable String activityName) {
+        @Nullable String activityName,
+        boolean nonInterrupting) {
 
     private static final int MAX_BUSINESS_KEY = 60;
+
+    /** Creates an event subscription with {@code nonInterrupting} set to false. */
+    public Subscription(
+            String id,
+            String eventKey,
+            String configuration,
+            String definition,
+            @Nullable String tenantId,
+            @Nullable String instance,
+            @Nullable String execution,
+            @Nullable String activity,
+            @Nullable String businessKey,
+            @Nullable Instant since,
+            @Nullable String activityName) {
+        this(
+                id,
+                eventKey,
+                configuration,
+                definition,
+                tenantId,
+                instance,
+                execution,
+                activity,
+                businessKey,
+                since,
+                activityName,
+                false);
+    }
 
     /** Creates an event subscription without an activity name. */
     public Subscription(

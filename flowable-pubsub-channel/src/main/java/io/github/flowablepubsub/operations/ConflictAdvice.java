@@ -62,7 +62,7 @@ record ConflictAdvice(
             facts.add("A retry reaches all waiting listeners, even those that have had a copy.");
         }
         all().filter(row -> broadcast && row.entered() && row.state() != MessageState.DISCARDED)
-                .forEach(row -> facts.add("Row " + row.id() + " was entered, and is for one listener only."));
+                .forEach(row -> facts.add("Row " + row.id() + " was entered, and is for one instance only."));
         return facts;
     }
 

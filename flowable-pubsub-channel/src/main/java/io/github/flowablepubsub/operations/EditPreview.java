@@ -56,11 +56,18 @@ public record EditPreview(
      *
      * @param fields the fields that have a value, as text
      * @param receivers up to ten matching event subscriptions; a subscription without an instance belongs to a start
-     *     event
+     *     event. For a drafted message, the draft's wait comes first
      * @param byLookup whether the channel's look-up finds the receiver. A preview does not call the look-up, so
      *     {@code receivers} is then empty, even if an instance waits
+     * @param receiverCount the number of matching event subscriptions, including those that are not listed
      */
-    public record Event(String key, Map<String, String> fields, List<Subscription> receivers, boolean byLookup) {
+    public record Event(
+            String key, Map<String, String> fields, List<Subscription> receivers, boolean byLookup, int receiverCount) {
+
+        /** Creates an event whose receivers are all listed. */
+        public Event(String key, Map<String, String> fields, List<Subscription> receivers, boolean byLookup) {
+            this(key, fields, receivers, byLookup, receivers.size());
+        }
 
         /** Creates an event of a channel without a look-up. */
         public Event(String key, Map<String, String> fields, List<Subscription> receivers) {

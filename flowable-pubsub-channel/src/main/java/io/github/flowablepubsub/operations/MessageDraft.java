@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  *     event sub-process or a case listener the id may change sooner; even then, only one of the operators' messages is
  *     delivered
  * @param channel the channel for which the body is made
- * @param channels all channels that may deliver the message
+ * @param channels all channels that may deliver the message, the likeliest first
  * @param event the event key
  * @param fields the event's fields, in the order of its definition; empty if no body can be made from them
  * @param body the body with the values of the fields; empty if it can't be made
  * @param problem why no body can be made from fields, so that the operator must write the body; null if a body was made
  * @param ifRealMessageComes explains what the channel does with the publisher's message, should it still come
+ * @param channelGuessed whether no channel was chosen, and another of the {@code channels} is as likely as
+ *     {@code channel}. Channels differ in their required fields and deduplication, so let the operator choose
  */
 public record MessageDraft(
         String id,
@@ -29,7 +31,22 @@ public record MessageDraft(
         String body,
         Map<String, String> attributes,
         @Nullable String problem,
-        String ifRealMessageComes) {
+        String ifRealMessageComes,
+        boolean channelGuessed) {
+
+    /** Creates a draft whose channel is not a guess. */
+    public MessageDraft(
+            String id,
+            ChannelId channel,
+            List<ChannelId> channels,
+            String event,
+            List<Field> fields,
+            String body,
+            Map<String, String> attributes,
+            @Nullable String problem,
+            String ifRealMessageComes) {
+        this(id, channel, channels, event, fields, body, attributes, problem, ifRealMessageComes, false);
+    }
 
     /**
      * A field of the event.

@@ -51,12 +51,17 @@ record MessageDrafts(EventDefinitions definitions) {
      * @param values field values by field name; they override the values from the awaited correlation key
      */
     MessageDraft draft(DraftIds draftIds, Awaited awaited, @Nullable ChannelId chosen, Map<String, String> values) {
-        List<RegisteredChannel> channels = withoutDeadLetterChannels(awaited.channels());
+        Comparator<RegisteredChannel> likeliestFirst = likeliestFirst(awaited);
+        List<RegisteredChannel> channels = withoutDeadLetterChannels(awaited.channels()).stream()
+                .sorted(likeliestFirst)
+                .toList();
         List<ChannelId> ids = channels.stream().map(RegisteredChannel::id).toList();
         if (chosen != null && !ids.contains(chosen)) {
             throw new IllegalArgumentException("Channel " + chosen + " does not bring this message, allowed: " + ids);
         }
         RegisteredChannel channel = channels.get(chosen == null ? 0 : ids.indexOf(chosen));
+        boolean guessed =
+                chosen == null && channels.size() > 1 && likeliestFirst.compare(channel, channels.get(1)) == 0;
         ChannelConfig config = channel.config();
         String event = awaited.eventOn(channel);
         EventModel model = definitions.modelOf(new EventInstanceImpl(event, List.of(), awaited.tenant()));
@@ -65,7 +70,7 @@ record MessageDrafts(EventDefinitions definitions) {
                 model == null ? "No event definition has the key " + Texts.printable(event) : whyNoBody(channel);
         String late = ifRealMessageComes(channel, event);
         if (model == null || problem != null) {
-            return new MessageDraft(id, channel.id(), ids, event, List.of(), "", Map.of(), problem, late);
+            return new MessageDraft(id, channel.id(), ids, event, List.of(), "", Map.of(), problem, late, guessed);
         }
 
         JsonMessageWriter message = new JsonMessageWriter();
@@ -82,13 +87,29 @@ record MessageDrafts(EventDefinitions definitions) {
             }
         }
         writeEventAndTenant(message, config, event, awaited.tenant());
-        return new MessageDraft(id, channel.id(), ids, event, fields, message.body(), message.attributes(), null, late);
+        return new MessageDraft(
+                id, channel.id(), ids, event, fields, message.body(), message.attributes(), null, late, guessed);
     }
 
     private static @Nullable String wholeKey(Awaited awaited, EventModel model) {
         return awaited.values().size() == model.getCorrelationParameters().size()
                 ? awaited.waiting().correlationKey()
                 : null;
+    }
+
+    /**
+     * Prefers a channel whose file names the event, and then the channel that the wait is reported under. This order is
+     * separate from the one that chooses a wait's {@code expectWithin}, where an event's mapping plays no part.
+     */
+    private static Comparator<RegisteredChannel> likeliestFirst(Awaited awaited) {
+        return Comparator.comparing((RegisteredChannel channel) -> names(channel.config(), awaited.eventOn(channel)))
+                .thenComparing(
+                        channel -> channel.id().key().equals(awaited.waiting().channel()))
+                .reversed();
+    }
+
+    private static boolean names(ChannelConfig config, String event) {
+        return config.namesEvent(event) || config.hasOptionsFor(event);
     }
 
     /** Leaves out the channels that park each message on arrival, unless there are no others. */

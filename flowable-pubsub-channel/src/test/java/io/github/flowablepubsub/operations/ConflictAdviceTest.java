@@ -744,7 +744,7 @@ class ConflictAdviceTest {
         long entry = enter(BROADCASTS, startReceivers(BROADCASTS, order).get(0), "PARKED");
 
         assertThat(diagnosis(entry).copies().get(0).instances()).containsExactly(first);
-        assertThat(diagnosis(entry).cause()).contains("Row " + entry + " was entered, and is for one listener only");
+        assertThat(diagnosis(entry).cause()).contains("Row " + entry + " was entered, and is for one instance only");
         follow(entry, NEEDED);
 
         assertThat(notes).containsExactly("mistyped", "entered");

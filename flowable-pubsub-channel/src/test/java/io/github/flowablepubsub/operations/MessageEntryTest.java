@@ -3,12 +3,14 @@ package io.github.flowablepubsub.operations;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.pubsub.v1.Schema;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.StoreHook;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.lab.ChannelCleanup;
 import io.github.flowablepubsub.lab.FragileSource;
 import io.github.flowablepubsub.lab.Lab;
@@ -22,8 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.flowable.engine.runtime.ProcessInstance;
 import org.flowable.eventregistry.api.InboundEventKeyDetector;
+import org.flowable.eventsubscription.api.EventSubscription;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,6 +90,127 @@ class MessageEntryTest {
 
         lab.node.engine.getRuntimeService().suspendProcessInstanceById(suspended);
         assertReaches("news", draftId("news", other), other);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 25})
+    void anEnteredBroadcastReachesEveryWaitOfItsInstance_andThePreviewBeginsWithTheChosenWait(int parcels) {
+        String name = "parcels" + parcels;
+        String other = deployAndStart(name, "{'cardinality': 'all'}");
+        lab.node.deployProcess(Models.chain(
+                "shipment",
+                "<receiveTask id=\"wait\">" + Models.eventOf(name) + repeated(parcels) + "</receiveTask>",
+                Models.userTask("book")));
+        String otherShipment = lab.startOrder("shipment", KEY);
+        String chosen = lab.startOrder("shipment", KEY);
+        String wait = waitsOf(chosen).get(parcels - 1);
+        String id = service.draft(chosen, wait, null, Map.of()).orElseThrow().id();
+
+        EditPreview.Event preview = preview(name, id);
+        assertThat(enter(name, id, BODY)).isInstanceOf(RepairResult.Done.class);
+
+        lab.inbox.messageInState(InboxMessage.ENTERED + id, "DONE");
+        assertThat(Stream.of(chosen, other, otherShipment).map(lab::tasks)).containsExactly(1L, 0L, 0L);
+        assertThat(waitsOf(otherShipment)).hasSize(parcels);
+        assertThat(preview.receivers()).map(Subscription::instance).containsOnly(chosen);
+        assertThat(preview.receivers()).hasSize(Math.min(parcels, 10));
+        assertThat(preview.receivers().get(0).id()).isEqualTo(wait);
+        assertThat(preview.receiverCount()).isEqualTo(parcels);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"caller", "called"})
+    void anEnteredBroadcastReachesTheWholeCallHierarchyOfItsInstance_andNoOther(String chosenAt) {
+        String name = "stop-" + chosenAt;
+        String standalone = deployAndStart(name, "{'cardinality': 'all'}");
+        String call =
+                """
+                <callActivity id="parcels" calledElement="%s" flowable:inheritVariables="true">%s</callActivity>
+                """
+                        .formatted(name, repeated(2));
+        lab.node.deployProcess(Models.definitions(
+                "caller",
+                Models.chainOf(Models.catchEvent("wait", name), Models.userTask("book"))
+                        + call
+                        + Models.flow("start", "parcels")));
+        String otherCaller = lab.startOrder("caller", KEY);
+        String caller = lab.startOrder("caller", KEY);
+        List<String> called = calledBy(caller);
+
+        String id = draftId(name, chosenAt.equals("caller") ? caller : called.get(0));
+        assertReaches(name, id, caller, called.get(0), called.get(1));
+
+        assertThat(Stream.of(standalone, otherCaller).map(lab::tasks)).containsOnly(0L);
+        assertThat(calledBy(otherCaller)).map(lab::tasks).containsExactly(0L, 0L);
+    }
+
+    @Test
+    void ofTwoBroadcastsThatAreDraftedForDifferentWaitsOfAnInstance_onlyOneIsDelivered() {
+        deployAndStart("notice", "{'cardinality': 'all'}");
+        String listener = "<boundaryEvent id=\"heard\" attachedToRef=\"open\" cancelActivity=\"false\">"
+                + Models.eventOf("notice") + "</boundaryEvent>";
+        lab.node.deployProcess(Models.definitions(
+                "listener",
+                Models.chainOf(Models.catchEvent("wait", "notice"), "<receiveTask id=\"rest\"/>")
+                        + "<receiveTask id=\"open\"/>" + listener + Models.userTask("book")
+                        + Models.flow("start", "open") + Models.flow("heard", "book")));
+        String instance = lab.startOrder("listener", KEY);
+        Map<Boolean, String> ids = service.search(instance).waiting().stream()
+                .filter(wait -> wait.instance().equals(instance))
+                .collect(Collectors.toMap(
+                        WaitingInstance::optional, wait -> service.draft(instance, wait.subscription(), null, Map.of())
+                                .orElseThrow()
+                                .id()));
+
+        assertThat(preview("notice", ids.get(false)).receivers())
+                .extracting(Subscription::activity, Subscription::nonInterrupting)
+                .containsExactly(tuple("wait", false), tuple("heard", true));
+        enter("notice", ids.get(false), BODY);
+        lab.inbox.messageInState(InboxMessage.ENTERED + ids.get(false), "DONE");
+
+        assertThat(enter("notice", ids.get(true), BODY)).asString().contains("Refused", "was delivered after");
+        assertThat(lab.tasks(instance)).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mapping", "policy"})
+    void aDraftPrefersTheChannelThatNamesItsEvent_withoutChangingWhenTheWaitIsOverdue(String section) {
+        String event = "named-by-" + section;
+        String instance = deployWithoutChannel(event);
+        deployChannel("a-" + event, "'policy': {'expectWithin': 'PT1H'}");
+        deployChannel(event, "'%s': {'events': {'%s': {}}}".formatted(section, event));
+        WaitingInstance wait = waitOf(instance);
+
+        MessageDraft draft =
+                service.draft(instance, wait.subscription(), null, Map.of()).orElseThrow();
+
+        assertThat(draft.channel().key()).isEqualTo(event);
+        assertThat(draft.channels()).map(ChannelId::key).containsExactly(event, "a-" + event);
+        assertThat(draft.channelGuessed()).isFalse();
+        assertThat(wait.expectedBy()).isEqualTo(wait.since().plus(Duration.ofHours(1)));
+    }
+
+    @Test
+    void aDraftSaysThatItsChannelIsAGuess_untilOnlyOneChannelHasReceivedTheEvent() {
+        String instance = deployWithoutChannel("unnamed");
+        String wait = waitsOf(instance).get(0);
+        Supplier<MessageDraft> draft =
+                () -> service.draft(instance, wait, null, Map.of()).orElseThrow();
+        deployChannel("second", "'policy': {}");
+        deployChannel("dead-letters", "'policy': {'parking': {'onArrival': true}, 'events': {'unnamed': {}}}");
+        assertThat(draft.get().channelGuessed())
+                .as("the only delivering channel")
+                .isFalse();
+
+        deployChannel("first", "'policy': {}");
+        assertThat(draft.get().channelGuessed()).isTrue();
+        assertThat(draft.get().channel().key()).isEqualTo("first");
+        assertThat(draft("second", instance).channelGuessed()).as("chosen").isFalse();
+
+        String body = "{\"type\": \"unnamed\", \"auftragId\": \"other\"}";
+        lab.inbox.messageInState(lab.publish("second", body), "WAITING");
+        assertThat(draft.get().channelGuessed()).isFalse();
+        assertThat(draft.get().channel().key()).isEqualTo("second");
     }
 
     @ParameterizedTest
@@ -262,15 +389,73 @@ class MessageEntryTest {
     }
 
     private MessageDraft draft(String channel, String instance) {
-        String wait = lab.node
+        return service.draft(instance, waitsOf(instance).get(0), new ChannelId(channel, ""), Map.of())
+                .orElseThrow();
+    }
+
+    private List<String> waitsOf(String instance) {
+        return lab
+                .node
                 .engine
                 .getRuntimeService()
                 .createEventSubscriptionQuery()
                 .processInstanceId(instance)
-                .singleResult()
-                .getId();
-        return service.draft(instance, wait, new ChannelId(channel, ""), Map.of())
+                .list()
+                .stream()
+                .map(EventSubscription::getId)
+                .toList();
+    }
+
+    private WaitingInstance waitOf(String instance) {
+        return service.search(instance).waiting().stream()
+                .filter(wait -> wait.instance().equals(instance))
+                .findFirst()
                 .orElseThrow();
+    }
+
+    private List<String> calledBy(String caller) {
+        return lab
+                .node
+                .engine
+                .getRuntimeService()
+                .createProcessInstanceQuery()
+                .superProcessInstanceId(caller)
+                .list()
+                .stream()
+                .map(ProcessInstance::getId)
+                .toList();
+    }
+
+    private static String repeated(int times) {
+        return "<multiInstanceLoopCharacteristics><loopCardinality>" + times
+                + "</loopCardinality></multiInstanceLoopCharacteristics>";
+    }
+
+    /** Deploys an event and a process of this name, and returns the id of an instance that waits. */
+    private String deployWithoutChannel(String name) {
+        lab.node.deployEvents(Map.of(name + ".event", Models.event(name)));
+        lab.node.deployProcess(Models.chain(name, Models.catchEvent("wait", name), Models.userTask("book")));
+        return lab.startOrder(name, KEY);
+    }
+
+    /** Deploys a channel that reads the event key from each body, and so may bring any event. */
+    private void deployChannel(String key, String options) {
+        lab.server.createTopic(key);
+        lab.server.createSubscription(key + "-sub", key);
+        String channel =
+                """
+                {'key': '%s', 'channelType': 'inbound', 'type': 'pubsub', 'subscription': '%1$s-sub',
+                 'channelEventKeyDetection': {'jsonField': 'type'}, %s}
+                """
+                        .formatted(key, options);
+        lab.node.deployEvents(Map.of(key + ".channel", channel.replace('\'', '"')));
+        Lab.eventually("deployed", () -> service.inboundChannels().contains(new ChannelId(key, "")));
+    }
+
+    private EditPreview.Event preview(String channel, String id) {
+        return service.preview(new ChannelId(channel, ""), id, BODY.getBytes(UTF_8), Map.of())
+                .events()
+                .get(0);
     }
 
     private RepairResult enter(String channel, String id, String body) {
@@ -282,15 +467,13 @@ class MessageEntryTest {
      * instances as receivers.
      */
     private void assertReaches(String channel, String id, String... instances) {
-        EditPreview preview = service.preview(new ChannelId(channel, ""), id, BODY.getBytes(UTF_8), Map.of());
+        EditPreview.Event preview = preview(channel, id);
 
         assertThat(enter(channel, id, BODY)).isInstanceOf(RepairResult.Done.class);
 
         lab.inbox.messageInState(InboxMessage.ENTERED + id, "DONE");
         assertThat(Stream.of(instances).map(lab::tasks)).containsOnly(1L);
-        assertThat(preview.events().get(0).receivers())
-                .map(Subscription::instance)
-                .containsExactlyInAnyOrder(instances);
+        assertThat(preview.receivers()).map(Subscription::instance).containsExactlyInAnyOrder(instances);
     }
 
     private void assertRefused(String channel, String body, String why) {

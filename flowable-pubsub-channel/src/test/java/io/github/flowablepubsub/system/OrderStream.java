@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.runtime.ProcessInstance;
 
 /**
  * Checks that a steady stream of new orders starves neither a broadcast nor a batch of messages (see
@@ -68,6 +70,17 @@ final class OrderStream {
                         + cancel
                         + Models.userTask("refund")
                         + Models.flow("cancel", "refund")));
+        String cancelParcel = "<receiveTask id=\"recalled\">"
+                + Models.eventOf(NEWS).replace("${auftragId}", CANCEL) + "</receiveTask>";
+        node.deployProcess(Models.chain("parcel", cancelParcel, Models.userTask("recall")));
+        node.deployProcess(
+                Models.chain(
+                        "shipment",
+                        """
+                <callActivity id="parcels" calledElement="parcel">
+                  <multiInstanceLoopCharacteristics><loopCardinality>${parcels}</loopCardinality></multiInstanceLoopCharacteristics>
+                </callActivity>
+                """));
         node.deployProcess(Models.definitions(
                 "listeningOrder",
                 "<startEvent id=\"start\"/>" + bill + step + news + Models.flow("start", "bill")
@@ -100,6 +113,7 @@ final class OrderStream {
             playBroadcast();
             playBatch();
             playEnteredBroadcast();
+            playCancelledShipment();
         } finally {
             cluster.gate.open();
         }
@@ -150,32 +164,60 @@ final class OrderStream {
                 .toList();
         List<String> instances =
                 keys.stream().map(key -> start("cancellableOrder", key)).toList();
-        Node node = cluster.node(dice.node());
-        String wait = node.engine
-                .getRuntimeService()
-                .createEventSubscriptionQuery()
-                .processInstanceId(instances.get(0))
-                .eventType(NEWS)
-                .singleResult()
-                .getId();
-        PubSubInboxService inbox = node.pubsub.inbox();
-        MessageDraft draft = inbox.draft(instances.get(0), wait, null, Map.of("auftragId", CANCEL))
-                .orElseThrow();
 
-        assertThat(inbox.enter(
-                        draft.channel(),
-                        draft.id(),
-                        draft.body().getBytes(UTF_8),
-                        Map.of(Message.NAME, CANCEL),
-                        Operator.ACTOR,
-                        Operator.WHY))
-                .isInstanceOf(RepairResult.Done.class);
-        await("the entry to be delivered", () -> count("STATE_ <> 'DONE'") == 0);
+        MessageDraft draft = enterCancellation(instances.get(0), CANCEL);
 
         assertThat(tasks("refund")).as("cancelled orders").isOne();
         keys.stream().skip(1).forEach(key -> publish(BILL, key));
         await("the others to be billed", () -> tasks("invoice") == keys.size() - 1);
         playRealBroadcast(draft.body());
+    }
+
+    /**
+     * An operator enters the cancellation at one parcel of a shipment, whose parcels are called processes. Checks that
+     * all its parcels are recalled, also more than one batch of receivers, and none of another shipment.
+     */
+    private void playCancelledShipment() {
+        int parcels = dice.between(2, 25);
+        RuntimeService runtime = cluster.node(dice.node()).engine.getRuntimeService();
+        String other = runtime.startProcessInstanceByKey("shipment", Map.of("parcels", 2))
+                .getId();
+        String shipment = runtime.startProcessInstanceByKey("shipment", Map.of("parcels", parcels))
+                .getId();
+        List<ProcessInstance> called = runtime.createProcessInstanceQuery()
+                .superProcessInstanceId(shipment)
+                .list();
+
+        enterCancellation(called.get(dice.between(0, parcels - 1)).getId(), "shipment");
+
+        assertThat(tasks("recall")).as("recalled parcels").isEqualTo(parcels);
+        List.of(shipment, other).forEach(instance -> runtime.deleteProcessInstance(instance, "played"));
+    }
+
+    /** Enters the cancellation at an instance's wait for it, and waits for the delivery. */
+    private MessageDraft enterCancellation(String instance, String deduplicationKey) {
+        Node node = cluster.node(dice.node());
+        String wait = node.engine
+                .getRuntimeService()
+                .createEventSubscriptionQuery()
+                .processInstanceId(instance)
+                .eventType(NEWS)
+                .singleResult()
+                .getId();
+        PubSubInboxService inbox = node.pubsub.inbox();
+        MessageDraft draft =
+                inbox.draft(instance, wait, null, Map.of("auftragId", CANCEL)).orElseThrow();
+
+        assertThat(inbox.enter(
+                        draft.channel(),
+                        draft.id(),
+                        draft.body().getBytes(UTF_8),
+                        Map.of(Message.NAME, deduplicationKey),
+                        Operator.ACTOR,
+                        Operator.WHY))
+                .isInstanceOf(RepairResult.Done.class);
+        await("the entry to be delivered", () -> count("STATE_ <> 'DONE'") == 0);
+        return draft;
     }
 
     /**
