@@ -14,7 +14,7 @@ updates:
       - dependency-name: org.springframework.boot:*
         update-types: [version-update:semver-major, version-update:semver-minor]
   - package-ecosystem: npm
-    directory: /flowable-pubsub-starter/console-lint
+    directories: [/flowable-pubsub-starter/console-lint, /site]
     schedule:
       interval: monthly
   - package-ecosystem: github-actions

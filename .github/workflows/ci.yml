@@ -25,8 +25,8 @@ jobs:
         # A pull request runs the stages of `.ci/run`. A push to main adds those of `.ci/run matrix`.
         stage: >-
           ${{ fromJSON(github.event_name == 'pull_request'
-          && '["readme", "compatibility", "lint", "flowable-8", "cases"]'
-          || '["readme", "compatibility", "lint", "flowable-8", "cases",
+          && '["readme", "compatibility", "site", "lint", "flowable-8", "cases"]'
+          || '["readme", "compatibility", "site", "lint", "flowable-8", "cases",
           "flowable-7", "admin-ui", "databases", "load", "spring-boot", "lines", "libraries", "bundle"]') }}
         java: [17]
         include:
@@ -43,7 +43,7 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - uses: actions/setup-node@v4
-        if: matrix.stage == 'lint'
+        if: matrix.stage == 'site' || matrix.stage == 'lint'
         with:
           node-version: 22.22.3
       - uses: mamba-org/setup-micromamba@v2 # MySQL and Gradle are installed with it

@@ -13,7 +13,7 @@ public final class Repository {
 
     public static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
-    private static final Set<String> GENERATED = Set.of("target", "node_modules", ".git");
+    private static final Set<String> GENERATED = Set.of("target", "node_modules", ".temp", ".git");
 
     private Repository() {}
 

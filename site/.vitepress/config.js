@@ -1,0 +1,72 @@
+import { slug } from "github-slugger";
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { defineConfig } from "vitepress";
+import { checkSite } from "../src/check.js";
+import { diagramPlugin } from "../src/diagrams.js";
+import { linkPlugin } from "../src/links.js";
+import { builtAs, INDEX, readIndex, routeOf } from "../src/pages.js";
+import { repository, ROOT } from "../src/repository.js";
+
+const { sidebar, pages } = readIndex(readFileSync(join(ROOT, INDEX), "utf8"));
+
+/** @type {Set<string>} */
+const downloads = new Set();
+
+export default defineConfig({
+  title: "Flowable Pub/Sub channel",
+  description: "Google Cloud Pub/Sub channels for Flowable's event registry, with a transactional inbox",
+  lang: "en",
+  base: process.env.SITE_BASE || "/",
+  srcDir: ROOT,
+  srcExclude: ["**/src/**", "**/target/**"],
+  outDir: "target/site",
+  cacheDir: "target/cache",
+  rewrites: builtAs,
+  ignoreDeadLinks: true, // checkSite does that, and accepts the manual's links to localhost
+  head: [
+    // The browser refuses whatever a script or style would load from another host.
+    ["meta", { "http-equiv": "Content-Security-Policy", content: "default-src 'self' 'unsafe-inline' data:" }],
+    ["link", { rel: "icon", href: "data:," }],
+  ],
+
+  markdown: {
+    anchor: { slugify: (heading) => slug(heading) },
+    attrs: { disable: true }, // as on GitHub, braces are text
+    config(md) {
+      linkPlugin(md, { pages, repository: repository(process.env) }, downloads);
+      diagramPlugin(md);
+      // Vue would evaluate a Prometheus template such as `{{ $labels.channel }}`.
+      md.renderer.rules.code_inline = (tokens, index) =>
+        `<code v-pre>${md.utils.escapeHtml(tokens[index].content)}</code>`;
+    },
+  },
+
+  themeConfig: {
+    siteTitle: "Flowable Pub/Sub",
+    nav: [{ text: "All pages", link: routeOf(INDEX) }],
+    sidebar,
+    outline: [2, 3],
+    search: {
+      provider: "local",
+      options: { detailedView: true, miniSearch: { searchOptions: { combineWith: "AND" } } },
+    },
+  },
+
+  vite: {
+    publicDir: false,
+    build: { chunkSizeWarningLimit: 2000 }, // the search index is one chunk, which the first search loads
+    // The pages lie outside this folder, where Node.js would not find Vue.
+    resolve: { alias: [{ find: /^vue(?=$|\/server-renderer$)/, replacement: join(ROOT, "site/node_modules/vue") }] },
+  },
+
+  buildEnd({ outDir, site }) {
+    for (const file of downloads) {
+      cpSync(join(ROOT, file), join(outDir, file));
+    }
+    const problems = checkSite(outDir, site.base);
+    if (problems.length > 0) {
+      throw new Error(`The site has these problems:\n${problems.join("\n")}`);
+    }
+  },
+});

@@ -1,0 +1,21 @@
+import mermaid from "mermaid";
+
+await mermaid.preload({ types: ["flowchart", "state"] });
+
+/**
+ * Makes the renderer draw Mermaid blocks as images. Browsers then need no script for them, and a diagram with an error
+ * fails the build.
+ *
+ * @param {import("vitepress").MarkdownRenderer} md
+ */
+export function diagramPlugin(md) {
+  const renderCode = md.renderer.rules.fence;
+  md.renderer.rules.fence = (tokens, index, ...rest) => {
+    if (tokens[index].info.trim() !== "mermaid") {
+      return renderCode?.(tokens, index, ...rest) ?? "";
+    }
+    const { svg, width } = mermaid.renderSync(tokens[index].content);
+    const source = `data:image/svg+xml;base64,${Buffer.from(svg).toString("base64")}`;
+    return `<div class="diagram"><img src="${source}" alt="Diagram" style="--width: ${Math.ceil(width)}px"></div>\n`;
+  };
+}
