@@ -295,6 +295,32 @@ class ModelCheckTest extends SharedShop {
     }
 
     @Test
+    void assertNoHintsFailsOnAHint_unlessItIsIgnored() {
+        shop.deploy(PAYMENTS, PAID, order(waitFor("wait", "paid", BY_ORDER.replace("${orderId}", "defaultKey"))));
+        String entry = "CONSTANT_CORRELATION_VALUE:order/wait";
+
+        ModelAssertions.assertNoFindings(shop.node.engine);
+        assertThatThrownBy(() -> ModelAssertions.assertNoHints(shop.node.engine))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContainingAll("defaultKey", "add " + entry + " to flowable.pubsub.model-check.ignore");
+
+        try (Node node = shop.node(settings -> settings.setModelCheckIgnore(List.of(entry)))) {
+            ModelAssertions.assertNoHints(node.engine);
+        }
+    }
+
+    @Test
+    void assertNoHintsFailsOnAnErrorToo() {
+        shop.deploy(PAYMENTS, PAID, UNCORRELATED);
+        assertThatThrownBy(() -> ModelAssertions.assertNoHints(shop.node.engine))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("MISSING_CORRELATION");
+
+        shop.deploy(CORRECT);
+        ModelAssertions.assertNoHints(shop.node.engine);
+    }
+
+    @Test
     @Tag("extended")
     void aFaultyProcessDeployedAtRuntimeIsReportedWithoutStoppingThePlugin() {
         shop.deploy(PAYMENTS, PAID, CORRECT);

@@ -23,11 +23,25 @@ public final class ModelAssertions {
      * @throws IllegalStateException if the engine runs without the plugin, or its definitions can't be read
      */
     public static void assertNoFindings(ProcessEngine engine) {
-        List<?> findings = new PluginCalls(engine).checkModels();
+        assertEmpty(new PluginCalls(engine).checkModels(), "The deployed models do not fit together");
+    }
+
+    /**
+     * Runs the model check as {@link #assertNoFindings} does, but fails on hints too. A hint is a guess, so list it in
+     * {@code model-check.ignore} if the model is right.
+     *
+     * @throws AssertionError with all errors and hints, if there are any
+     * @throws IllegalStateException if the engine runs without the plugin, or its definitions can't be read
+     */
+    public static void assertNoHints(ProcessEngine engine) {
+        assertEmpty(new PluginCalls(engine).checkModelsWithHints(), "The model check has hints or errors");
+    }
+
+    private static void assertEmpty(List<?> findings, String headline) {
         if (!findings.isEmpty()) {
             throw new AssertionError(findings.stream()
                     .map(Object::toString)
-                    .collect(Collectors.joining("\n - ", "The deployed models do not fit together:\n - ", "")));
+                    .collect(Collectors.joining("\n - ", headline + ":\n - ", "")));
         }
     }
 }

@@ -22,6 +22,14 @@ record PluginCalls(ProcessEngine engine) {
         return list(service(), "checkModels");
     }
 
+    /** Runs the model check, and returns its errors and hints, each with the entry that ignores it. */
+    List<String> checkModelsWithHints() {
+        return list(service(), "checkModelsWithHints").stream()
+                .map(finding -> finding + " If it is intended, add " + get(finding, "ignoreEntry")
+                        + " to flowable.pubsub.model-check.ignore.")
+                .toList();
+    }
+
     MessagePreview preview(String channelKey, byte[] body, Map<String, String> attributes) {
         Object service = service();
         List<?> channels = channels(service, channelKey);
