@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** Builds the JSON or XML body of an example message, with each value at its JSON pointer or XPath. */
 final class ExampleBody {
 
+    /** The place of a value that is the body itself. It is left out if the body has other values. */
+    static final Location WHOLE = Location.at("");
+
     private static final Pattern ELEMENT = Pattern.compile("[\\p{L}_][\\p{L}\\d_.-]*");
 
     private ExampleBody() {}
@@ -33,7 +36,8 @@ final class ExampleBody {
             }
             put(root, steps, value);
         });
-        return new GsonBuilder().disableHtmlEscaping().create().toJson(root);
+        Object body = root.isEmpty() && values.get(WHOLE) instanceof List<?> list ? list : root;
+        return new GsonBuilder().disableHtmlEscaping().create().toJson(body);
     }
 
     /** Writes an XML body. Returns null if an XPath is more than a chain of element names. */
@@ -59,6 +63,9 @@ final class ExampleBody {
     }
 
     private static String elements(Object content) {
+        if (content instanceof List<?>) {
+            return ""; // XML has no notation for an empty list
+        }
         return content instanceof Map<?, ?> children
                 ? children.entrySet().stream()
                         .map(child -> "<%1$s>%2$s</%1$s>".formatted(child.getKey(), elements(child.getValue())))

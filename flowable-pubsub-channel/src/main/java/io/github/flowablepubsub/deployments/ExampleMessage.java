@@ -7,6 +7,7 @@ import io.github.flowablepubsub.reading.Location;
 import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.Source;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,7 +36,11 @@ public record ExampleMessage(String eventKey, Map<String, String> attributes, @N
                 .forEach(condition -> values.put(Source.of(condition.path().get(0)), "text"));
         Mapping mapping = channel.mapping(key);
         for (EventPayload field : event.model().getPayload()) {
-            if (!field.isFullPayload() && !channel.isMetadata(field.getName())) {
+            if (mapping.isList(field)) {
+                // The list is empty, because no file says what its items look like.
+                boolean isBody = field.isFullPayload() && !mapping.moves(field);
+                values.put(isBody ? new Source(null, ExampleBody.WHOLE) : mapping.firstSource(field, raw), List.of());
+            } else if (!field.isFullPayload() && !channel.isMetadata(field.getName())) {
                 values.put(mapping.firstSource(field, raw), value(field));
             }
         }

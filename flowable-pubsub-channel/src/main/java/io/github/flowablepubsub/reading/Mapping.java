@@ -53,7 +53,7 @@ public record Mapping(
     }
 
     /** Returns whether the field is always an array. Only a {@code json} field can hold an array. */
-    boolean isList(EventPayload field) {
+    public boolean isList(EventPayload field) {
         return lists.contains(field.getName()) && "json".equals(field.getType());
     }
 

@@ -16,6 +16,7 @@ import io.github.flowablepubsub.operations.EditPreview;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a channel can read the example message that the plugin generates and logs for local development. */
@@ -76,6 +77,33 @@ class ExampleMessagesTest extends SharedShop {
 
         assertThat(example.body()).isNull();
         assertThat(example.attributes()).containsEntry("type", "paid");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    # format, whole payload, mapping, body
+                    json | false | {}                                                    | {'items':{}}
+                    json | false | {'lists': ['items'], 'required': ['items']}           | {'items':[]}
+                    json | false | {'lists': ['items'], 'fields': {'items': '/a/lines'}} | {'a':{'lines':[]}}
+                    json | true  | {'lists': ['items'], 'required': ['items']}           | []
+                    xml  | false | {'lists': ['items'], 'required': ['items']}           | <message><items></items></message>
+                    """)
+    void aFieldUnderListsIsAnArray(String format, boolean whole, String mapping, String body) {
+        shop.deploy(
+                json("{'key': 'paid', 'payload': [{'name': 'items', 'type': 'json', 'isFullPayload': %s}]}"
+                        .formatted(whole)),
+                inbound(
+                        "in",
+                        ", 'channelEventKeyDetection': {'fixedValue': 'paid'}, 'deserializerType': '%s', 'mapping': %s"
+                                .formatted(format, mapping)));
+
+        assertThat(new ExampleMessages(shop.node.engine).of("in-sub"))
+                .extracting(ExampleMessage::body)
+                .containsExactly(json(body));
     }
 
     @Test
