@@ -16,13 +16,14 @@ import org.flowable.bpmn.model.DataObject;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.Process;
+import org.flowable.bpmn.model.SendEventServiceTask;
 
 /**
  * Everything that the manual's picture of a model shows.
  *
  * @param bpmn the shapes and their layout, as the console receives them
  * @param labels the text of each element, by its id
- * @param asynchronous the ids of the asynchronous steps, for which BPMN has no symbol
+ * @param asynchronous the ids of the steps that run as jobs, for which BPMN has no symbol
  */
 record ModelPicture(String bpmn, Map<String, String> labels, List<String> asynchronous) {
 
@@ -41,13 +42,17 @@ record ModelPicture(String bpmn, Map<String, String> labels, List<String> asynch
                 .isEmpty();
 
         List<String> asynchronous = process.findFlowElementsOfType(FlowNode.class).stream()
-                .filter(FlowNode::isAsynchronous)
+                .filter(ModelPicture::runsAsJob)
                 .map(FlowNode::getId)
                 .toList();
         Map<String, String> labels = new TreeMap<>();
         drawing.elements().forEach((id, name) -> labels.put(id, Objects.requireNonNullElse(name, "")));
         asynchronous.forEach(id -> labels.merge(id, " (async)", String::concat));
         return new ModelPicture(Objects.requireNonNull(drawing.xml()), labels, asynchronous);
+    }
+
+    private static boolean runsAsJob(FlowNode step) {
+        return step.isAsynchronous() || (step instanceof SendEventServiceTask send && !send.isSendSynchronously());
     }
 
     /**

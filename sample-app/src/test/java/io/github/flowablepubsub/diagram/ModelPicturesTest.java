@@ -68,6 +68,16 @@ class ModelPicturesTest {
     }
 
     @Test
+    void aSendTaskIsMarkedAsAJob_unlessItSendsSynchronously() throws IOException {
+        String model = Files.readString(DOCS.resolve("recipes/request-and-reply/request.bpmn"));
+        String synchronous = model.replaceFirst(
+                "<extensionElements>", "$0<flowable:sendSynchronously>true</flowable:sendSynchronously>");
+
+        assertThat(ModelPicture.of(model).asynchronous()).containsExactly("sendRequest");
+        assertThat(ModelPicture.of(synchronous).asynchronous()).isEmpty();
+    }
+
+    @Test
     void anElementWithoutALayoutIsReported() throws IOException {
         String model = Files.readString(QUICK_START).replace("</process>", "<endEvent id='forgotten'/></process>");
         assertThatThrownBy(() -> ModelPicture.of(model)).hasMessageContainingAll("without a layout", "forgotten");
