@@ -118,6 +118,8 @@ class InterruptedRecipesTest {
                     UNBOOKED_PARCELS, HELD, 1
                     PARCELS,          IDLE, 1
                     PARCELS,          HELD, 1
+                    PICKUPS,          IDLE, 1
+                    PICKUPS,          HELD, 0
                     LATEST_UPDATE,    IDLE, 1
                     LATEST_UPDATE,    HELD, 0
                     SEQUENCE,         IDLE, 1
@@ -198,6 +200,8 @@ class InterruptedRecipesTest {
                     UNBOOKED_PARCELS, HELD, '',        ''
                     PARCELS,          IDLE, a=30 b=20, ''
                     PARCELS,          HELD, a=30 b=20, ''
+                    PICKUPS,          IDLE, '',        parcelId:a parcelId:b parcelId:c parcelId:d
+                    PICKUPS,          HELD, '',        parcelId:a parcelId:b parcelId:c parcelId:d
                     LATEST_UPDATE,    IDLE, u=2,       ''
                     LATEST_UPDATE,    HELD, u=2,       ''
                     SEQUENCE,         IDLE, u=1,       ''
@@ -270,20 +274,21 @@ class InterruptedRecipesTest {
         order.runJobs();
 
         assertThat(order.hasReached("cancelled")).isTrue();
-        assertCompleted("", "");
+        assertCompleted(paid ? "a=30" : "", "");
     }
 
     @Test
     void aCancellationAfterTheJoinLeavesADeadLetteredInvoiceAlone() {
         order.start(WaitingRecipe.PARALLEL, WaitingRecipe.PARALLEL.file());
-        order.completeUserTasks();
         order.pay("a", 30);
+        order.runJobs();
+        order.completeUserTasks();
         order.deadLetterJobs();
 
         order.cancelOrder();
         order.retryDeadLetteredJobs();
 
-        assertEnded("invoice", "");
+        assertEnded("a=30 invoice", "");
         assertThat(order.undelivered()).isOne();
     }
 

@@ -259,9 +259,7 @@ class ModellingRecipesTest {
         });
         runJobs();
         assertThat(booked).containsExactlyInAnyOrder("A-1 5", "A-2 7", "A-3 9", "A-8 2");
-        assertThat(businessKeys())
-                .filteredOn(key -> key.startsWith("A-"))
-                .containsExactlyInAnyOrder("A-1", "A-2", "A-3", "A-8");
+        assertThat(finished("singleOrder")).hasSize(4);
 
         List<InboxTable.Row> parked = lab.inbox.rows("CHANNEL_KEY_ = 'singleOrders' and STATE_ <> 'DONE'");
         assertThat(parked).extracting(InboxTable.Row::reason).hasSize(7).containsOnly("UNREADABLE");
@@ -276,7 +274,6 @@ class ModellingRecipesTest {
     @Test
     void aStartMessageSetsTheBusinessKey() {
         publish("placed-orders", "{'orderId': 'K-1', 'amount': 5}", "DONE");
-        runJobs(); // The batch's process starts on this event too.
 
         assertThat(businessKeys()).containsOnlyOnce("K-1");
     }

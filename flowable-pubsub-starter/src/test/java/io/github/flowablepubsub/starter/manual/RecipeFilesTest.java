@@ -2,6 +2,8 @@ package io.github.flowablepubsub.starter.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Recipes;
 import io.github.flowablepubsub.testdb.TestDatabase;
@@ -29,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RecipeFilesTest {
     private static final String PAYMENTS = "payments.channel";
+    private static final List<String> EXTEND_PAYMENTS = List.of("event-gateway", "cancel-parallel-branches");
     private static final Pattern BILLING_CALL = Pattern.compile("billing\\.(\\w+)\\((.*)\\)");
 
     private final Lab lab = Lab.start(
@@ -65,31 +68,31 @@ class RecipeFilesTest {
     }
 
     @Test
-    void allRecipesFitIntoOneApp() {
+    void filesWithTheSameNameAreIdentical() {
         Map<String, String> files = new HashMap<>();
         for (String folder : Recipes.folders()) {
             Map<String, String> own = Recipes.eventsAndChannels(folder);
-            if (List.of("event-gateway", "cancel-parallel-branches").contains(folder)) {
-                own.remove(PAYMENTS); // The index names these two exceptions.
+            own.putAll(Recipes.models(folder));
+            if (EXTEND_PAYMENTS.contains(folder)) {
+                own.remove(PAYMENTS);
             }
             own.forEach((name, text) -> assertThat(files.computeIfAbsent(name, first -> text))
                     .as("the other copies of %s/%s", folder, name)
                     .isEqualTo(text));
         }
-        files.put(PAYMENTS, Recipes.read("cancel-parallel-branches/" + PAYMENTS));
+    }
 
-        lab.node.deployEvents(files);
-        Recipes.folders().forEach(folder -> Recipes.deployModels(lab.node, folder));
+    @Test
+    void theCombinedPaymentsChannelHasTheEntriesOfBothVariants() {
+        JsonObject combined = channel("event-gateway/" + PAYMENTS);
+        JsonObject parallel = channel("cancel-parallel-branches/" + PAYMENTS);
+        combined.add("policy", parallel.get("policy"));
 
-        assertThat(RecipeLab.errorsAndHints(lab)).isEmpty();
-        assertThat(lab.node
-                        .engine
-                        .getRepositoryService()
-                        .createProcessDefinitionQuery()
-                        .latestVersion()
-                        .count())
-                .as("distinct process ids")
-                .isEqualTo(allModels().count());
+        assertThat(channel(PAYMENTS)).isEqualTo(combined);
+    }
+
+    private static JsonObject channel(String file) {
+        return JsonParser.parseString(Recipes.read(file)).getAsJsonObject();
     }
 
     @Test

@@ -4,20 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
-import io.github.flowablepubsub.deployments.ModelCheck;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Recipes;
-import io.github.flowablepubsub.modelcheck.IgnoredFindings;
-import io.github.flowablepubsub.modelcheck.ModelCheckMode;
 import io.github.flowablepubsub.modelcheck.ModelFinding;
 import io.github.flowablepubsub.server.TestInbox;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,13 +21,10 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.ManagementService;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.RuntimeService;
-import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
-import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.job.api.Job;
 
 /**
@@ -89,7 +82,7 @@ final class RecipeLab implements AutoCloseable {
     private String instance = "";
 
     RecipeLab() {
-        for (String topic : List.of("payments", "shipments", "updates", "replies", "requests", "orders")) {
+        for (String topic : List.of("payments", "shipments", "updates", "replies", "requests", "orders", "pickups")) {
             lab.server.createTopic(topic);
             lab.server.createSubscription(topic + "-sub", topic);
         }
@@ -380,12 +373,14 @@ final class RecipeLab implements AutoCloseable {
     }
 
     private Stream<PubsubMessage> allPublished() {
-        return Stream.of("orders", "requests").flatMap(topic -> lab.server.published(topic).stream());
+        return Stream.of("orders", "requests", "pickups").flatMap(topic -> lab.server.published(topic).stream());
     }
 
     /** Returns each sent event's fields beside the order's id, such as {@code request:1}, or else the event's key. */
     List<String> sent() {
-        return published().stream().map(RecipeLab::summary).toList();
+        return published().stream()
+                .map(message -> summary(message).replace(orderId(), ""))
+                .toList();
     }
 
     private static String summary(PubsubMessage message) {
@@ -414,17 +409,7 @@ final class RecipeLab implements AutoCloseable {
 
     /** Runs the model check now. */
     static List<ModelFinding> errorsAndHints(Lab lab) {
-        var engine = (ProcessEngineConfigurationImpl) lab.node.engine.getProcessEngineConfiguration();
-        var registry = (EventRegistryEngineConfiguration)
-                engine.getEngineConfigurations().get(EngineConfigurationConstants.KEY_EVENT_REGISTRY_CONFIG);
-        return new ModelCheck(
-                        engine,
-                        registry,
-                        () -> false,
-                        ModelCheckMode.WARN,
-                        IgnoredFindings.NONE,
-                        InstantSource.system())
-                .checkNow();
+        return lab.node.pubsub.inbox().checkModelsWithHints();
     }
 
     private String orderId() {

@@ -12,11 +12,12 @@ enum WaitingRecipe {
     INSTALMENTS("cancel-order", "a=30 b=20 c=50", ""),
     REFUND("cancel-order", "a=30", ""),
     NON_INTERRUPTING("non-interrupting-event", "a=30 b=20 c=50", ""),
-    PARALLEL("cancel-parallel-branches", "invoice", ""),
+    PARALLEL("cancel-parallel-branches", "c=50 invoice", ""),
     GATEWAY("event-gateway", "a=30 b=20 c=-5", ""),
     DEADLINE("deadline", "c=50", ""),
     PARCELS("parcels", "a=30 b=20 c=50 d=10 invoice", ""),
     UNBOOKED_PARCELS("parcels", "invoice", ""),
+    PICKUPS("parcels", "a=30 b=20 c=50 d=10 invoice", "parcelId:a parcelId:b parcelId:c parcelId:d"),
     LATEST_UPDATE("updates", "u=2 u=3", ""),
     SEQUENCE("updates", "u=1 u=2 u=3", ""),
     REQUEST("request-and-reply", "", "invoiceRequested"),
@@ -54,6 +55,7 @@ enum WaitingRecipe {
             case DEADLINE -> read("paymentDeadline");
             case PARCELS -> read("parcels");
             case UNBOOKED_PARCELS -> Recipes.withStep(read("parcels"), "book", "<manualTask id='book'/>");
+            case PICKUPS -> read("parcelPickups");
             case LATEST_UPDATE -> read("latestUpdate");
             case SEQUENCE -> read("everyUpdate");
             case REQUEST -> read("request");
@@ -78,7 +80,7 @@ enum WaitingRecipe {
                     case GATEWAY -> gatewayBranches();
                     case DEADLINE ->
                         cancellation("awaitPayment") + cancellation("awaitBacklog") + reminder("awaitBacklog");
-                    case PARCELS, UNBOOKED_PARCELS -> reminder("eachParcel");
+                    case PARCELS, UNBOOKED_PARCELS, PICKUPS -> reminder("eachParcel");
                     case LATEST_UPDATE -> boundaryEvents("update");
                     case SEQUENCE -> boundaryEvents("change");
                     case REQUEST -> reminder("awaitReply");
@@ -104,7 +106,7 @@ enum WaitingRecipe {
             }
             case LATEST_UPDATE -> update(order, 2);
             case SEQUENCE -> update(order, 1);
-            case REQUEST, REPEATED_REQUEST, NUMBERED_REQUEST, SEND_AND_RECEIVE -> {} // The send job is pending.
+            case PICKUPS, REQUEST, REPEATED_REQUEST, NUMBERED_REQUEST, SEND_AND_RECEIVE -> {} // A send job is pending.
         }
     }
 
@@ -118,6 +120,10 @@ enum WaitingRecipe {
                 order.deliverParcel("c", 50);
                 order.deliverParcel("d", 10);
             }
+            case PICKUPS -> {
+                PARCELS.firstHalf(order);
+                PARCELS.secondHalf(order);
+            }
             case LATEST_UPDATE -> List.of(1, 3).forEach(number -> update(order, number));
             case SEQUENCE -> List.of(3, 2).forEach(number -> update(order, number));
             case REQUEST, REPEATED_REQUEST -> order.replyWithInvoice();
@@ -128,7 +134,7 @@ enum WaitingRecipe {
 
     void cancel(RecipeLab order) {
         switch (this) {
-            case PARCELS, UNBOOKED_PARCELS -> order.cancelShipment();
+            case PARCELS, UNBOOKED_PARCELS, PICKUPS -> order.cancelShipment();
             case REQUEST -> order.publish("replies", "orderCancelled", "{'orderId': '#'}");
             default -> order.cancelOrder();
         }

@@ -1,0 +1,40 @@
+package io.github.flowablepubsub.starter.recipes;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * A fake of the bean {@code billing}, which records its calls as text, such as {@code book P-1 30}. Like a call to
+ * another system, a call is not undone by a rollback.
+ */
+public class Billing {
+    private final List<String> calls = new CopyOnWriteArrayList<>();
+
+    public void book(String reference, long amount) {
+        calls.add("book " + reference + " " + amount);
+    }
+
+    public void refund(String reference, long amount) {
+        calls.add("refund " + reference + " " + amount);
+    }
+
+    public void invoice(String id) {
+        calls.add("invoice " + id);
+    }
+
+    public void cancel(String orderId) {
+        calls.add("cancel " + orderId);
+    }
+
+    public void update(String orderId, long number, String status) {
+        calls.add("update " + orderId + " " + number + " " + status);
+    }
+
+    List<String> calls() {
+        return List.copyOf(calls);
+    }
+
+    void clear() {
+        calls.clear();
+    }
+}
