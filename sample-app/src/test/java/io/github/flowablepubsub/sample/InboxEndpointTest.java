@@ -202,12 +202,10 @@ class InboxEndpointTest {
     }
 
     @Test
-    void theEndpointListsRetriesAndDiscardsParkedMessages() throws IOException {
+    void theEndpointListsRetriesAndDiscardsParkedMessages() {
         try (ConfigurableApplicationContext app = run(EXPOSED)) {
             List<InboxMessage> parked = parked(app, 4);
             InboxMessage first = parked.get(0);
-            assertHasDocumentedFields(ok(app, "?state=PARKED&limit=1", null), "json: list");
-            assertHasDocumentedFields(ok(app, "/" + first.id(), null), "json: message");
             assertThat(ok(app, "?limit=1&reason=NO_MATCH", null))
                     .contains(
                             "\"messageId\":\"" + first.messageId() + "\"",
@@ -249,16 +247,43 @@ class InboxEndpointTest {
         }
     }
 
-    private static void assertHasDocumentedFields(String response, String marker) throws IOException {
-        ObjectMapper json = new ObjectMapper();
-        assertHasFields(json.readTree(response), json.readTree(Manual.block("docs/http-api.md", marker)));
+    @Test
+    void theResponsesMatchTheExamplesInTheDocs() throws IOException {
+        try (ConfigurableApplicationContext app = run(EXPOSED)) {
+            String first = "/" + parked(app, 2).get(0).id();
+            assertMatchesExample(ok(app, "?state=PARKED&limit=1", null), "json: list");
+            assertMatchesExample(ok(app, first, null), "json: message");
+            assertMatchesExample(ok(app, "/groups", null), "json: groups");
+            String retry = "{\"actor\": \"erika\", \"channel\": \"c\", \"max\": 1}";
+            assertMatchesExample(ok(app, "/retry", retry), "json: bulk");
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> ok(app, first, null).contains("\"state\":\"PARKED\""));
+            String discard = "{\"actor\": \"erika\", \"why\": \"ordered twice\"}";
+            assertMatchesExample(ok(app, first + "/discard", discard), "json: result");
+
+            deployFailingOrder(app, "order", false);
+            app.getBean(RuntimeService.class).startProcessInstanceByKey("order", "4711", Map.of("auftragId", "4711"));
+            assertMatchesExample(ok(app, "/orders/search?q=4711", null), "json: timeline");
+        }
     }
 
-    private static void assertHasFields(JsonNode actual, JsonNode documented) {
-        assertThat(actual.getNodeType()).as("the type of %s", documented).isEqualTo(documented.getNodeType());
-        documented.properties().forEach(field -> assertHasFields(actual.path(field.getKey()), field.getValue()));
+    private static void assertMatchesExample(String response, String marker) throws IOException {
+        ObjectMapper json = new ObjectMapper();
+        assertMatches(json.readTree(response), json.readTree(Manual.block("docs/http-api.md", marker)), marker);
+    }
+
+    /** Compares booleans and constants such as {@code PARKED}. Of ids, times and other values, compares the type. */
+    private static void assertMatches(JsonNode actual, JsonNode documented, String path) {
+        assertThat(actual.getNodeType()).as("the type of %s", path).isEqualTo(documented.getNodeType());
+        if (documented.isBoolean() || documented.asText().matches("[A-Z_]+")) {
+            assertThat(actual.asText()).as(path).isEqualTo(documented.asText());
+        }
+        documented
+                .properties()
+                .forEach(field ->
+                        assertMatches(actual.path(field.getKey()), field.getValue(), path + "/" + field.getKey()));
         if (documented.has(0)) {
-            assertHasFields(actual.path(0), documented.get(0));
+            assertMatches(actual.path(0), documented.get(0), path + "/0");
         }
     }
 
@@ -753,6 +778,15 @@ class InboxEndpointTest {
 
     /** Starts an instance and publishes its message, after which a step fails. Returns the instance's id. */
     private String startFailingOrder(ConfigurableApplicationContext app, String key, boolean async) {
+        deployFailingOrder(app, key, async);
+        String instance = app.getBean(RuntimeService.class)
+                .startProcessInstanceByKey(key, Map.of("auftragId", key, "text", SECRET))
+                .getId();
+        server.publish("orders", "{\"auftragId\": \"" + key + "\"}", Map.of());
+        return instance;
+    }
+
+    private static void deployFailingOrder(ConfigurableApplicationContext app, String key, boolean async) {
         String process =
                 """
                 <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
@@ -777,10 +811,5 @@ class InboxEndpointTest {
                 .createDeployment()
                 .addString(key + ".bpmn", process)
                 .deploy();
-        String instance = app.getBean(RuntimeService.class)
-                .startProcessInstanceByKey(key, Map.of("auftragId", key, "text", SECRET))
-                .getId();
-        server.publish("orders", "{\"auftragId\": \"" + key + "\"}", Map.of());
-        return instance;
     }
 }
