@@ -4,6 +4,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.StoredDefinition;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,7 +18,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableException;
-import org.flowable.eventregistry.api.ChannelDefinition;
 import org.flowable.eventregistry.api.EventRepositoryService;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.slf4j.Logger;
@@ -179,13 +179,13 @@ public final class ChannelRegistry {
      */
     public synchronized boolean reconcile(EventRegistryEngineConfiguration registry) {
         EventRepositoryService repository = registry.getEventRepositoryService();
-        List<ChannelDefinition> definitions = deployed(repository);
+        List<StoredDefinition> definitions = DeployedChannels.inbound(registry);
         evictDeleted(registry, definitions);
         Map<ChannelId, RegisteredChannel> deployed = new LinkedHashMap<>();
         Map<ChannelId, Set<String>> files = new HashMap<>();
         Map<ChannelId, String> failed = new HashMap<>();
-        for (ChannelDefinition definition : definitions) {
-            ChannelId id = new ChannelId(definition.getKey(), Objects.requireNonNullElse(definition.getTenantId(), ""));
+        for (StoredDefinition definition : definitions) {
+            ChannelId id = new ChannelId(definition.key(), definition.tenantId());
             try {
                 PubSubInboundChannelModel model = model(registry, definition);
                 ChannelConfig config = model.config;
@@ -202,7 +202,7 @@ public final class ChannelRegistry {
                 if (DatabaseFailures.isDatabasesFault(e)) {
                     throw e;
                 }
-                if (isDeleted(repository, definition.getId())) {
+                if (isDeleted(repository, definition.id())) {
                     continue; // undeployed since the definitions were queried
                 }
                 failed.put(id, String.valueOf(e.getMessage()));
@@ -220,9 +220,9 @@ public final class ChannelRegistry {
      * Evicts deleted deployments from Flowable's caches. Reading a model while its deployment is being deleted puts the
      * model and its event definitions back into the caches.
      */
-    private void evictDeleted(EventRegistryEngineConfiguration registry, List<ChannelDefinition> current) {
-        Map<String, String> deployments = current.stream()
-                .collect(Collectors.toMap(ChannelDefinition::getId, ChannelDefinition::getDeploymentId));
+    private void evictDeleted(EventRegistryEngineConfiguration registry, List<StoredDefinition> current) {
+        Map<String, String> deployments =
+                current.stream().collect(Collectors.toMap(StoredDefinition::id, StoredDefinition::deploymentId));
         loaded.forEach((definition, deployment) -> {
             if (!deployments.containsKey(definition) && isDeleted(registry.getEventRepositoryService(), definition)) {
                 evict(registry, deployment);
@@ -250,11 +250,11 @@ public final class ChannelRegistry {
      * because Flowable would otherwise log the failure as an error.
      */
     private static PubSubInboundChannelModel model(
-            EventRegistryEngineConfiguration registry, ChannelDefinition definition) {
+            EventRegistryEngineConfiguration registry, StoredDefinition definition) {
         return registry.getCommandExecutor().execute(context -> {
             try {
                 return (PubSubInboundChannelModel)
-                        registry.getEventRepositoryService().getChannelModelById(definition.getId());
+                        registry.getEventRepositoryService().getChannelModelById(definition.id());
             } catch (RuntimeException e) {
                 FlowableException quiet = new FlowableException(e.getMessage(), e);
                 quiet.setLogged(false);
@@ -269,22 +269,6 @@ public final class ChannelRegistry {
                         .channelDefinitionId(definitionId)
                         .count()
                 == 0;
-    }
-
-    /** Returns the latest inbound definitions of type {@code pubsub}, in the order of their deployment. */
-    static List<ChannelDefinition> deployed(EventRepositoryService repository) {
-        return repository
-                .createChannelDefinitionQuery()
-                .latestVersion()
-                .onlyInbound()
-                .implementation(PubSubInboundChannelModel.TYPE)
-                .orderByCreateTime()
-                .asc()
-                .orderByChannelDefinitionKey()
-                .asc()
-                .orderByTenantId()
-                .asc()
-                .list();
     }
 
     private Set<String> names(ChannelConfig config) {

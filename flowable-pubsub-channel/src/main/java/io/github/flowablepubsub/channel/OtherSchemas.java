@@ -3,12 +3,12 @@ package io.github.flowablepubsub.channel;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.StoredDefinition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.flowable.common.engine.impl.cfg.multitenant.TenantInfoHolder;
-import org.flowable.eventregistry.api.ChannelDefinition;
-import org.flowable.eventregistry.api.EventRepositoryService;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,13 +34,13 @@ public final class OtherSchemas {
      * Returns the channels outside the current tenant's database schema, each with a text that explains why it is not
      * consumed. Call this method on one of the plugin's threads, which use the default tenant.
      */
-    public synchronized Map<ChannelId, String> channels(EventRepositoryService repository) {
+    public synchronized Map<ChannelId, String> channels(EventRegistryEngineConfiguration registry) {
         String own = tenants.getCurrentTenantId();
         Map<String, List<String>> found = new HashMap<>();
         try {
             for (String tenant : List.copyOf(tenants.getAllTenants())) {
                 if (!tenant.equals(own)) {
-                    found.put(tenant, read(tenant, repository));
+                    found.put(tenant, read(tenant, registry));
                 }
             }
         } finally {
@@ -60,11 +60,11 @@ public final class OtherSchemas {
         return channels;
     }
 
-    private List<String> read(String tenant, EventRepositoryService repository) {
+    private List<String> read(String tenant, EventRegistryEngineConfiguration registry) {
         tenants.setCurrentTenantId(tenant);
         try {
-            return ChannelRegistry.deployed(repository).stream()
-                    .map(ChannelDefinition::getKey)
+            return DeployedChannels.inbound(registry).stream()
+                    .map(StoredDefinition::key)
                     .toList();
         } catch (RuntimeException e) {
             log.debug("Can't read the channels of tenant {}: {}", tenant, DatabaseFailures.summary(e));

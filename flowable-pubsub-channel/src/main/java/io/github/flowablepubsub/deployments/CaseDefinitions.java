@@ -1,9 +1,11 @@
 package io.github.flowablepubsub.deployments;
 
+import io.github.flowablepubsub.definitions.LatestDefinitions;
 import io.github.flowablepubsub.modelcheck.CmmnModels;
 import io.github.flowablepubsub.modelcheck.FileKind;
 import io.github.flowablepubsub.modelcheck.Model;
 import io.github.flowablepubsub.modelcheck.Origin;
+import io.github.flowablepubsub.store.StoredDefinition.Kind;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -20,9 +22,10 @@ final class CaseDefinitions {
     private CaseDefinitions() {}
 
     static List<Definition<Model>> latest(Object engine) {
-        CmmnRepositoryService repository = ((CmmnEngineConfiguration) engine).getCmmnRepositoryService();
-        return repository.createCaseDefinitionQuery().latestVersion().orderByCaseDefinitionKey().asc().list().stream()
-                .map(found -> definition(repository, found))
+        CmmnEngineConfiguration cmmn = (CmmnEngineConfiguration) engine;
+        CmmnRepositoryService repository = cmmn.getCmmnRepositoryService();
+        return LatestDefinitions.all(cmmn, Kind.CASE).stream()
+                .map(found -> Definition.of(FileKind.MODEL, found, origin -> model(repository, found.id(), origin)))
                 .toList();
     }
 
@@ -59,8 +62,11 @@ final class CaseDefinitions {
                 FileKind.MODEL,
                 found.getId(),
                 Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
-                origin -> CmmnModels.of(
-                        origin, repository.getCmmnModel(found.getId()).getCaseById(found.getKey())));
+                origin -> model(repository, found.getId(), origin));
+    }
+
+    private static Model model(CmmnRepositoryService repository, String id, Origin origin) {
+        return CmmnModels.of(origin, repository.getCmmnModel(id).getCaseById(origin.key()));
     }
 
     static void changeDeployers(Object engine, UnaryOperator<List<EngineDeployer>> change) {

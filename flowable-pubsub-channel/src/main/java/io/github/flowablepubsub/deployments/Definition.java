@@ -2,6 +2,7 @@ package io.github.flowablepubsub.deployments;
 
 import io.github.flowablepubsub.modelcheck.FileKind;
 import io.github.flowablepubsub.modelcheck.Origin;
+import io.github.flowablepubsub.store.StoredDefinition;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,10 @@ record Definition<T>(FileKind kind, String id, Origin origin, Function<Origin, T
 
     /** Identifies one version of a definition across all engines. */
     record Version(FileKind kind, String id) {}
+
+    static <T> Definition<T> of(FileKind kind, StoredDefinition stored, Function<Origin, T> parser) {
+        return new Definition<>(kind, stored.id(), origin(stored.resource(), stored.tenantId(), stored.key()), parser);
+    }
 
     Version version() {
         return new Version(kind, id);

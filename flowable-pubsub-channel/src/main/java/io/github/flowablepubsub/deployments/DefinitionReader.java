@@ -4,7 +4,8 @@ import com.google.common.base.Strings;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Sets;
 import io.github.flowablepubsub.channel.ChannelConfig;
-import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
+import io.github.flowablepubsub.channel.DeployedChannels;
+import io.github.flowablepubsub.definitions.LatestDefinitions;
 import io.github.flowablepubsub.deployments.Definition.Version;
 import io.github.flowablepubsub.modelcheck.BpmnModels;
 import io.github.flowablepubsub.modelcheck.ChannelFile;
@@ -14,10 +15,13 @@ import io.github.flowablepubsub.modelcheck.FileKind;
 import io.github.flowablepubsub.modelcheck.Model;
 import io.github.flowablepubsub.modelcheck.Origin;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.StoredDefinition;
+import io.github.flowablepubsub.store.StoredDefinition.Kind;
 import io.github.flowablepubsub.support.Texts;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,8 +41,6 @@ import org.flowable.common.engine.impl.util.IoUtil;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.repository.ProcessDefinition;
-import org.flowable.eventregistry.api.ChannelDefinition;
-import org.flowable.eventregistry.api.EventDefinition;
 import org.flowable.eventregistry.api.EventRepositoryService;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.eventregistry.model.ChannelModel;
@@ -85,49 +87,25 @@ final class DefinitionReader {
 
     /** Queries which definitions are deployed, without parsing them. Any thread may call this. */
     Listing list() {
-        EventRepositoryService repository = registry.getEventRepositoryService();
-        List<ChannelDefinition> channels = repository
-                .createChannelDefinitionQuery()
-                .latestVersion()
-                .orderByChannelDefinitionKey()
-                .asc()
-                .list();
-
-        List<Definition<Model>> models = new ArrayList<>(processes());
+        List<StoredDefinition> channels = LatestDefinitions.all(registry, Kind.CHANNEL);
+        List<Definition<Model>> models = new ArrayList<>();
+        for (StoredDefinition found : LatestDefinitions.all(engine, Kind.PROCESS)) {
+            models.add(Definition.of(FileKind.MODEL, found, origin -> process(found.id(), origin)));
+        }
         Object cmmn = cmmnEngine();
         if (cmmn != null) {
             models.addAll(CaseDefinitions.latest(cmmn));
         }
         return new Listing(
-                channels.stream().anyMatch(DefinitionReader::isPubSub),
+                channels.stream().anyMatch(DeployedChannels::isPubSub),
                 channels.stream()
-                        .map(found -> new Definition<ChannelFile>(
-                                FileKind.CHANNEL,
-                                found.getId(),
-                                Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
-                                origin -> channel(found, origin)))
+                        .sorted(Comparator.comparing(StoredDefinition::key))
+                        .map(found -> Definition.of(FileKind.CHANNEL, found, origin -> channel(found, origin)))
                         .toList(),
-                repository.createEventDefinitionQuery().latestVersion().list().stream()
-                        .map(found -> new Definition<EventFile>(
-                                FileKind.EVENT,
-                                found.getId(),
-                                Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
-                                origin -> event(found, origin)))
+                LatestDefinitions.all(registry, Kind.EVENT).stream()
+                        .map(found -> Definition.of(FileKind.EVENT, found, origin -> event(found, origin)))
                         .toList(),
                 models);
-    }
-
-    private List<Definition<Model>> processes() {
-        RepositoryService repository = engine.getRepositoryService();
-        return repository
-                .createProcessDefinitionQuery()
-                .latestVersion()
-                .orderByProcessDefinitionKey()
-                .asc()
-                .list()
-                .stream()
-                .map(this::process)
-                .toList();
     }
 
     private Definition<Model> process(ProcessDefinition found) {
@@ -135,35 +113,33 @@ final class DefinitionReader {
                 FileKind.MODEL,
                 found.getId(),
                 Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
-                origin -> {
-                    BpmnModel file = engine.getRepositoryService().getBpmnModel(found.getId());
-                    return BpmnModels.of(origin, file.getProcessById(found.getKey()), file.getSignals());
-                });
+                origin -> process(found.getId(), origin));
+    }
+
+    private Model process(String id, Origin origin) {
+        BpmnModel file = engine.getRepositoryService().getBpmnModel(id);
+        return BpmnModels.of(origin, file.getProcessById(origin.key()), file.getSignals());
     }
 
     private @Nullable Object cmmnEngine() {
         return engine.getEngineConfigurations().get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
     }
 
-    private static boolean isPubSub(ChannelDefinition channel) {
-        return PubSubInboundChannelModel.TYPE.equals(channel.getImplementation());
-    }
-
     /**
      * Parses an event file directly. Loading the event through Flowable would also start the other channels of its
      * deployment on this node.
      */
-    private EventFile event(EventDefinition definition, Origin origin) {
-        String file = text(registry.getEventRepositoryService().getEventDefinitionResource(definition.getId()));
+    private EventFile event(StoredDefinition definition, Origin origin) {
+        String file = text(registry.getEventRepositoryService().getEventDefinitionResource(definition.id()));
         return new EventFile(origin, registry.getEventJsonConverter().convertToEventModel(file));
     }
 
-    private ChannelFile channel(ChannelDefinition definition, Origin origin) {
+    private ChannelFile channel(StoredDefinition definition, Origin origin) {
         EventRepositoryService repository = registry.getEventRepositoryService();
-        ChannelModel model = isPubSub(definition)
-                ? repository.getChannelModelById(definition.getId())
+        ChannelModel model = DeployedChannels.isPubSub(definition)
+                ? repository.getChannelModelById(definition.id())
                 : registry.getChannelJsonConverter()
-                        .convertToChannelModel(text(repository.getChannelDefinitionResource(definition.getId())));
+                        .convertToChannelModel(text(repository.getChannelDefinitionResource(definition.id())));
         return ChannelFile.of(origin, model);
     }
 

@@ -86,7 +86,7 @@ final class ChannelRefresh {
         OtherSchemas others = node.otherSchemas;
         if (others != null && running.getAsBoolean()) {
             synchronized (others) { // so that an older result never replaces a newer one
-                node.channels.reportInOtherSchemas(others.channels(registry.getEventRepositoryService()));
+                node.channels.reportInOtherSchemas(others.channels(registry));
             }
         }
     }

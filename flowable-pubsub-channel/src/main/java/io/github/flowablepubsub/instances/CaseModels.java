@@ -48,12 +48,6 @@ final class CaseModels {
                         .flatMap(task -> Stream.of(task.getCaseRef(), task.getCaseRefExpression())))));
     }
 
-    /** Returns the id of each tenant's latest definition with this key. */
-    static Stream<String> latest(String key) {
-        return repository().createCaseDefinitionQuery().caseDefinitionKey(key).latestVersion().list().stream()
-                .map(CaseDefinition::getId);
-    }
-
     private static CmmnRepositoryService repository() {
         return CommandContextUtil.getCmmnEngineConfiguration().getCmmnRepositoryService();
     }

@@ -4,9 +4,12 @@ import com.google.common.base.Strings;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.definitions.LatestDefinitions;
 import io.github.flowablepubsub.publisher.SendTasks;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
+import io.github.flowablepubsub.store.StoredDefinition;
+import io.github.flowablepubsub.store.StoredDefinition.Kind;
 import io.github.flowablepubsub.version.BpmnElements;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +27,6 @@ import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.engine.impl.util.ProcessDefinitionUtil;
-import org.flowable.engine.repository.ProcessDefinition;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out which process and case definitions use a Pub/Sub channel, within a transaction. */
@@ -34,6 +36,9 @@ final class PubSubProcesses {
     private final SendQuery sends;
     private final Definitions definitions = new Definitions();
     private final Map<String, Boolean> known = new HashMap<>();
+    private final Map<Callee, List<StoredDefinition>> latest = new HashMap<>();
+
+    private record Callee(Kind kind, String key) {}
 
     PubSubProcesses(ChannelRegistry channels, SendQuery sends) {
         this.channels = channels;
@@ -126,20 +131,21 @@ final class PubSubProcesses {
     }
 
     /** Returns the ids of the latest versions of the processes and cases that the model calls. */
-    private static Stream<String> called(ModelOutline model) {
+    private Stream<String> called(ModelOutline model) {
         return Stream.concat(
-                model.calledProcesses().stream().flatMap(PubSubProcesses::latestProcesses),
-                WaitQuery.hasCases() ? model.calledCases().stream().flatMap(CaseModels::latest) : Stream.empty());
+                model.calledProcesses().stream().flatMap(key -> latest(Kind.PROCESS, key)),
+                WaitQuery.hasCases()
+                        ? model.calledCases().stream().flatMap(key -> latest(Kind.CASE, key))
+                        : Stream.empty());
     }
 
-    private static Stream<String> latestProcesses(String key) {
-        return CommandContextUtil.getProcessEngineConfiguration()
-                .getRepositoryService()
-                .createProcessDefinitionQuery()
-                .processDefinitionKey(key)
-                .latestVersion()
-                .list()
+    /** Returns the id of each tenant's latest definition with this key. */
+    private Stream<String> latest(Kind kind, String key) {
+        return latest
+                .computeIfAbsent(
+                        new Callee(kind, key),
+                        any -> LatestDefinitions.withKey(CommandContextUtil.getProcessEngineConfiguration(), kind, key))
                 .stream()
-                .map(ProcessDefinition::getId);
+                .map(StoredDefinition::id);
     }
 }

@@ -3,7 +3,7 @@ package io.github.flowablepubsub.instances;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
+import io.github.flowablepubsub.channel.DeployedChannels;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.publisher.SendTasks;
 import io.github.flowablepubsub.store.InboxSession;
@@ -43,13 +43,8 @@ public final class SendQuery {
 
     public SendQuery(InboxSession session) {
         this.mapper = session.instances();
-        CommandContextUtil.getEventRepositoryService()
-                .createChannelDefinitionQuery()
-                .latestVersion()
-                .onlyOutbound()
-                .implementation(PubSubInboundChannelModel.TYPE)
-                .list()
-                .forEach(channel -> outbound.add(channel.getKey()));
+        DeployedChannels.outbound(CommandContextUtil.getProcessEngineConfiguration())
+                .forEach(channel -> outbound.add(channel.key()));
     }
 
     /**

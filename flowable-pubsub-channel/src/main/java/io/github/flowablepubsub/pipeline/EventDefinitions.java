@@ -1,7 +1,10 @@
 package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.definitions.LatestDefinitions;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.StoredDefinition;
+import io.github.flowablepubsub.store.StoredDefinition.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -11,8 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.flowable.common.engine.api.scope.ScopeTypes;
-import org.flowable.eventregistry.api.EventDefinition;
-import org.flowable.eventregistry.api.EventDefinitionQuery;
 import org.flowable.eventregistry.api.EventDeployment;
 import org.flowable.eventregistry.api.EventRepositoryService;
 import org.flowable.eventregistry.api.runtime.EventInstance;
@@ -90,11 +91,8 @@ public final class EventDefinitions {
 
     private Map<String, EventModel> list(Map<String, EventModel> known) {
         Map<String, EventModel> byId = new HashMap<>();
-        for (EventDefinition definition : registry.getEventRepositoryService()
-                .createEventDefinitionQuery()
-                .latestVersion()
-                .list()) {
-            byId.computeIfAbsent(definition.getId(), id -> known.containsKey(id) ? known.get(id) : parse(definition));
+        for (StoredDefinition definition : LatestDefinitions.all(registry, Kind.EVENT)) {
+            byId.computeIfAbsent(definition.id(), id -> known.containsKey(id) ? known.get(id) : parse(definition));
         }
         return byId;
     }
@@ -103,9 +101,9 @@ public final class EventDefinitions {
      * Parses an event definition's file directly, because loading the model through Flowable would also start the
      * channels of the same deployment. Returns null if the file was just deleted.
      */
-    private @Nullable EventModel parse(EventDefinition definition) {
+    private @Nullable EventModel parse(StoredDefinition definition) {
         EventResourceEntity file = registry.getCommandExecutor().execute(command -> registry.getResourceEntityManager()
-                .findResourceByDeploymentIdAndResourceName(definition.getDeploymentId(), definition.getResourceName()));
+                .findResourceByDeploymentIdAndResourceName(definition.deploymentId(), definition.resource()));
         return file == null
                 ? null
                 : registry.getEventJsonConverter()
@@ -144,8 +142,8 @@ public final class EventDefinitions {
         if (before != null && before.refreshes() == refreshed && now - before.asked() < HOLDS) {
             return before.known();
         }
-        EventDefinition latest = latest(event);
-        boolean same = before != null && latest != null && before.known().id().equals(latest.getId());
+        StoredDefinition latest = latest(event);
+        boolean same = before != null && latest != null && before.known().id().equals(latest.id());
         if (before != null && !same) {
             changes.incrementAndGet();
         }
@@ -162,15 +160,15 @@ public final class EventDefinitions {
         return known;
     }
 
-    private Known read(EventDefinition definition) {
+    private Known read(StoredDefinition definition) {
         EventRepositoryService repository = registry.getEventRepositoryService();
         EventDeployment deployment = repository
                 .createDeploymentQuery()
-                .deploymentId(definition.getDeploymentId())
+                .deploymentId(definition.deploymentId())
                 .singleResult();
         return new Known(
-                definition.getId(),
-                repository.getEventModelById(definition.getId()),
+                definition.id(),
+                repository.getEventModelById(definition.id()),
                 deployment == null ? null : deployment.getParentDeploymentId());
     }
 
@@ -179,10 +177,10 @@ public final class EventDefinitions {
      * {@code fallbackToDefaultTenant} is set. An event without a tenant falls back to a tenant's definition if exactly
      * one tenant defines the event.
      */
-    private @Nullable EventDefinition latest(Event event) {
+    private @Nullable StoredDefinition latest(Event event) {
         boolean ofTenant = !event.tenantId().isEmpty();
-        EventDefinitionQuery query = query(event);
-        EventDefinition own = (ofTenant ? query.tenantId(event.tenantId()) : query.withoutTenantId()).singleResult();
+        StoredDefinition own = LatestDefinitions.ofTenant(registry, Kind.EVENT, event.key(), event.tenantId())
+                .orElse(null);
         if (own != null) {
             return own;
         }
@@ -193,14 +191,7 @@ public final class EventDefinitions {
                     : event.tenantId();
             return event.tenantId().equals(other) ? null : latest(new Event(event.key(), other == null ? "" : other));
         }
-        List<EventDefinition> anyones = query(event).listPage(0, 2);
+        List<StoredDefinition> anyones = LatestDefinitions.withKey(registry, Kind.EVENT, event.key());
         return anyones.size() == 1 ? anyones.get(0) : null;
-    }
-
-    private EventDefinitionQuery query(Event event) {
-        return registry.getEventRepositoryService()
-                .createEventDefinitionQuery()
-                .eventDefinitionKey(event.key())
-                .latestVersion();
     }
 }

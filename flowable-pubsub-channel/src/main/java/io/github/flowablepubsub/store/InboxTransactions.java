@@ -94,6 +94,7 @@ public final class InboxTransactions {
                 InstanceMapper.class,
                 InstanceLockMapper.class,
                 ProgressMapper.class,
+                DefinitionMapper.class,
                 VariableMapper.class)) {
             if (!configuration.hasMapper(mapper)) {
                 configuration.addMapper(mapper); // also loads the mapper's XML file

@@ -71,7 +71,7 @@ public final class Node implements AutoCloseable {
         registry().getEventRegistry().sendEventOutbound(event, List.of(events().getChannelModelByKey(channelKey)));
     }
 
-    private EventRegistryEngineConfiguration registry() {
+    public EventRegistryEngineConfiguration registry() {
         Object registry = engine.getProcessEngineConfiguration()
                 .getEngineConfigurations()
                 .get(EngineConfigurationConstants.KEY_EVENT_REGISTRY_CONFIG);

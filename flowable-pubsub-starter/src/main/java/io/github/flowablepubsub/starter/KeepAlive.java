@@ -1,10 +1,9 @@
 package io.github.flowablepubsub.starter;
 
-import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
+import io.github.flowablepubsub.channel.DeployedChannels;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.flowable.eventregistry.api.EventRepositoryService;
+import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +23,7 @@ final class KeepAlive implements SmartLifecycle {
     private static final long POLL_MILLIS = 200;
 
     private final boolean worker;
-    private final Supplier<EventRepositoryService> repository;
+    private final AbstractEngineConfiguration engine;
 
     /** Released when this bean stops; null while the bean is stopped. */
     private volatile @Nullable CountDownLatch stopped;
@@ -34,9 +33,9 @@ final class KeepAlive implements SmartLifecycle {
      *
      * @param worker whether this node consumes or delivers messages
      */
-    KeepAlive(boolean worker, Supplier<EventRepositoryService> repository) {
+    KeepAlive(boolean worker, AbstractEngineConfiguration engine) {
         this.worker = worker;
-        this.repository = repository;
+        this.engine = engine;
     }
 
     @Override
@@ -73,14 +72,7 @@ final class KeepAlive implements SmartLifecycle {
      */
     private boolean hasInboundChannel() {
         try {
-            return repository
-                            .get()
-                            .createChannelDefinitionQuery()
-                            .latestVersion()
-                            .onlyInbound()
-                            .implementation(PubSubInboundChannelModel.TYPE)
-                            .count()
-                    > 0;
+            return !DeployedChannels.inbound(engine).isEmpty();
         } catch (RuntimeException e) {
             log.debug("Can't read the deployed channels, so the application keeps running", e);
             return true;

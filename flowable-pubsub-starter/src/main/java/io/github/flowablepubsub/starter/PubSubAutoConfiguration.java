@@ -11,13 +11,9 @@ import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.StoreHook;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.flowable.app.spring.SpringAppEngineConfiguration;
-import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.ProcessEngine;
-import org.flowable.eventregistry.api.EventRepositoryService;
-import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.spring.SpringProcessEngineConfiguration;
 import org.flowable.spring.boot.EngineConfigurationConfigurer;
 import org.flowable.spring.boot.condition.ConditionalOnEventRegistry;
@@ -160,17 +156,8 @@ public class PubSubAutoConfiguration {
     @Bean
     KeepAlive pubSubKeepAlive(PubSubProperties properties, ProcessEngine engine) {
         return new KeepAlive(
-                properties.subscriber().enabled() || properties.relay().enabled(), () -> eventRepository(engine));
-    }
-
-    /**
-     * Gets the event repository service from the engine, because the service is a bean only with Flowable's starter.
-     */
-    private static EventRepositoryService eventRepository(ProcessEngine engine) {
-        var registry = (EventRegistryEngineConfiguration) engine.getProcessEngineConfiguration()
-                .getEngineConfigurations()
-                .get(EngineConfigurationConstants.KEY_EVENT_REGISTRY_CONFIG);
-        return Objects.requireNonNull(registry).getEventRepositoryService();
+                properties.subscriber().enabled() || properties.relay().enabled(),
+                engine.getProcessEngineConfiguration());
     }
 
     /** Combines classifiers into one that returns the first non-null result. */
