@@ -2,15 +2,13 @@ package io.github.flowablepubsub.correlation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.StatementCost;
 import io.github.flowablepubsub.store.EngineMapper;
 import io.github.flowablepubsub.store.InboxFixture;
 import io.github.flowablepubsub.store.VariableValue;
 import io.github.flowablepubsub.testdb.TestDatabase;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +24,6 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 class MessageCostTest {
 
-    private static final String INDEX = "CREATE INDEX PUBSUB_VARIABLE_TEXT ON ACT_RU_VARIABLE USING HASH (TEXT_)";
     private static final int FEW = 20;
     private static final int MANY = 500;
 
@@ -34,8 +31,7 @@ class MessageCostTest {
     private static final int GROWTH = 20;
 
     @Test
-    void theDocumentedIndexKeepsTheCostOfFindingAReceiverIndependentOfTheInstanceCount() throws IOException {
-        assertThat(Files.readString(Path.of("../docs/modelling.md"))).contains(INDEX);
+    void theDocumentedIndexKeepsTheCostOfFindingAReceiverIndependentOfTheInstanceCount() {
         try (InboxFixture fixture = new InboxFixture(TestDatabase.POSTGRES)) {
             fixture.node.deployProcess(
                     Models.withMessage("p", Models.chainOf(Models.catchMessage("w"), Models.userTask("t"))));
@@ -47,7 +43,7 @@ class MessageCostTest {
             fixture.inbox.sql("analyze");
             long many = lookUp(cost);
             long wakeUpAmongMany = wakeUp(cost, instance);
-            fixture.inbox.sql(INDEX);
+            fixture.inbox.sql(Manual.block("docs/deployment.md", "sql: variable index, postgres"));
             fixture.inbox.sql("analyze");
             long indexed = lookUp(cost);
             System.out.printf(
