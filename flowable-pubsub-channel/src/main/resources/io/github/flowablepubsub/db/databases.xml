@@ -199,6 +199,23 @@
     <sql id="limit" databaseId="mysql">limit #{limit}</sql>
 
     <!--
+        Begins a select that looks up a long list of values in an engine column that may be null in most rows. From 200
+        values on, MySQL and MariaDB estimate the rows per value by the statistics. These count the nulls as one frequent
+        value, so a table scan looks cheaper. The setting has them ask the index for each value instead.
+    -->
+    <sql id="selectByList">select</sql>
+    <sql id="selectByList" databaseId="mysql">
+        /*M!100310 set statement eq_range_index_dive_limit = 0 for */ select /*+ SET_VAR(eq_range_index_dive_limit = 0) */
+    </sql>
+
+    <!--
+        Begins a select whose tables are joined in the order of its text. MySQL and MariaDB otherwise reorder a "lookUp"
+        whose row must exist, and can start at the wrong end if their statistics are out of date.
+    -->
+    <sql id="selectInOrder">select</sql>
+    <sql id="selectInOrder" databaseId="mysql">select straight_join</sql>
+
+    <!--
         Runs a statement with timestamps in UTC. Only MySQL and MariaDB need this: they convert a TIMESTAMP to and from
         the session's time zone, in which one hour a year is ambiguous. "inUtc" precedes the statement and works on
         MariaDB. "utcHint" follows the verb and works on MySQL; MariaDB reads it as a comment.

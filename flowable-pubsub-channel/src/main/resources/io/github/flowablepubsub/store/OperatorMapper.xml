@@ -334,9 +334,19 @@
         order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, MESSAGE_ID_ limit 1
     </select>
 
-    <select id="nextTenant" resultType="string" flushCache="true">
-        select CHANNEL_TENANT_ID_ from ${prefix}FLW_PUBSUB_INBOX where CHANNEL_KEY_ = #{key}
+    <sql id="laterTenants">
+        from ${prefix}FLW_PUBSUB_INBOX where CHANNEL_KEY_ = #{key}
         <if test="after != null">and CHANNEL_TENANT_ID_ > #{after}</if>
-        order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, MESSAGE_ID_ limit 1
+    </sql>
+
+    <!-- MariaDB 10 sorts all the channel's rows for the "order by", and H2 reads them all for min(). -->
+    <select id="nextTenant" resultType="string" flushCache="true">
+        <choose>
+            <when test="_databaseId == 'mysql'">select min(CHANNEL_TENANT_ID_) <include refid="laterTenants"/></when>
+            <otherwise>
+                select CHANNEL_TENANT_ID_ <include refid="laterTenants"/>
+                order by CHANNEL_KEY_, CHANNEL_TENANT_ID_, MESSAGE_ID_ limit 1
+            </otherwise>
+        </choose>
     </select>
 </mapper>

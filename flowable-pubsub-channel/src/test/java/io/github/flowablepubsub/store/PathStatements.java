@@ -190,6 +190,8 @@ final class PathStatements {
         String after = "m" + name;
         String end = "m" + names.get(BATCH - 1);
         calls.put("variablesWithin", () -> engine.variablesWithin(after, end, List.of("order")));
+        calls.put("businessKeys", () -> engine.businessKeys(names));
+        calls.put("businessKeysWithin", () -> engine.businessKeysWithin(after, end));
         calls.put("startsWithin", () -> engine.startsWithin(after, end));
         calls.put("starts", () -> engine.starts(Backlog.EVENT, "process", null));
         calls.put("startsOf", () -> engine.startsOf(List.of("process")));

@@ -61,7 +61,7 @@ abstract class StatisticsContract {
      * The statements that wake waiting inbox rows whose receiver is a BPMN message event. These statements scan a whole
      * table until InnoDB notices that the table is no longer empty.
      */
-    private static final Set<String> INNODB_SCANS = Set.of("awaited", "variables", "variablesWithin");
+    private static final Set<String> INNODB_SCANS = Set.of("awaited", "variablesWithin");
 
     private final Database database;
     private final InboxFixture fixture;
