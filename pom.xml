@@ -710,6 +710,7 @@
                 <include>**/relay/RepairResult.java</include>
                 <include>**/server/HttpPublishing.java</include>
                 <include>**/server/MessagePreview.java</include>
+                <include>**/server/Interleavings.java</include>
                 <include>**/server/MessageOutcome.java</include>
                 <include>**/server/ModelAssertions.java</include>
                 <include>**/server/PubSubExtension.java</include>

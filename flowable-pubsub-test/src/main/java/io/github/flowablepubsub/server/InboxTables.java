@@ -16,6 +16,28 @@ record InboxTables(DataSource database) {
 
     private static final String PREFIX = "FLW_PUBSUB_";
     private static final String JOBS = "ACT_RU_DEADLETTER_JOB where HANDLER_TYPE_ = 'pubsub-parked-message'";
+    private static final int DEADLOCK = -1;
+
+    /** Describes the rows that a user would miss, as in {@code inbox messages (3)}; empty if there are none. */
+    List<String> contents() {
+        List<String> contents = new ArrayList<>();
+        try (Connection connection = database.getConnection();
+                Statement query = connection.createStatement()) {
+            for (List<String> table : List.of(
+                    List.of("INBOX", "inbox messages"),
+                    List.of("AUDIT", "audit entries"),
+                    List.of("PAUSE where SCOPE_ is not null", "paused channels"))) {
+                try (ResultSet count = query.executeQuery("select count(*) from " + PREFIX + table.get(0))) {
+                    if (count.next() && count.getLong(1) > 0) {
+                        contents.add(table.get(1) + " (" + count.getLong(1) + ")");
+                    }
+                }
+            }
+            return contents;
+        } catch (SQLException e) {
+            throw unreadable(e);
+        }
+    }
 
     List<MessageOutcome> outcomes(String messageId) {
         String sql =
@@ -45,14 +67,20 @@ record InboxTables(DataSource database) {
      * nothing to delete.
      */
     boolean deleteAll() {
-        return deleteFrom(table -> true);
+        return deleteFrom(table -> true) == 0;
+    }
+
+    /** Deletes what {@link #deleteAll} does. Returns false if a deadlock has prevented that. */
+    boolean tryDeleteAll() {
+        return deleteFrom(table -> true) != DEADLOCK;
     }
 
     boolean deleteAllButLocks() {
-        return deleteFrom(table -> !table.equalsIgnoreCase(PREFIX + "LANE"));
+        return deleteFrom(table -> !table.equalsIgnoreCase(PREFIX + "LANE")) == 0;
     }
 
-    private boolean deleteFrom(Predicate<String> chosen) {
+    /** Returns the number of deleted rows, or {@link #DEADLOCK}. */
+    private int deleteFrom(Predicate<String> chosen) {
         try (Connection connection = database.getConnection();
                 Statement statement = connection.createStatement()) {
             boolean autoCommit = connection.getAutoCommit();
@@ -62,13 +90,13 @@ record InboxTables(DataSource database) {
                 for (String table : tables(connection).stream().filter(chosen).toList()) {
                     deleted += statement.executeUpdate("delete from " + table);
                 }
-                return deleted + deleteJobs(connection) == 0;
+                return deleted + deleteJobs(connection);
             } finally {
                 connection.setAutoCommit(autoCommit);
             }
         } catch (SQLException e) {
             if (String.valueOf(e.getSQLState()).startsWith("40")) {
-                return false; // this statement was the victim of a deadlock
+                return DEADLOCK; // this statement was the victim of a deadlock
             }
             throw new IllegalStateException("Can't reset the inbox; is this the data source of a running engine?", e);
         }

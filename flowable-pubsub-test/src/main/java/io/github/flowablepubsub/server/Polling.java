@@ -18,10 +18,19 @@ final class Polling {
      * Polls {@code read} until its value meets the condition or the timeout expires, and returns the last value read.
      */
     static <T> T until(Duration timeout, Supplier<T> read, Predicate<T> condition) {
+        return until(timeout, INTERVAL, read, condition);
+    }
+
+    /** Polls as {@link #until} does, for a condition that is expected within milliseconds. */
+    static <T> T eagerlyUntil(Duration timeout, Supplier<T> read, Predicate<T> condition) {
+        return until(timeout, Duration.ofMillis(1), read, condition);
+    }
+
+    private static <T> T until(Duration timeout, Duration interval, Supplier<T> read, Predicate<T> condition) {
         long deadline = System.nanoTime() + timeout.toNanos();
         T value = read.get();
         while (!condition.test(value) && System.nanoTime() - deadline < 0) {
-            sleep(INTERVAL);
+            sleep(interval);
             value = read.get();
         }
         return value;

@@ -183,6 +183,10 @@ final class Registry implements DeadLetterTopics {
 
     void reset() {
         subscriptions.values().forEach(LiveSubscription::reset);
+        forgetPublished();
+    }
+
+    void forgetPublished() {
         topics.values().forEach(LiveTopic::forgetLatest);
     }
 

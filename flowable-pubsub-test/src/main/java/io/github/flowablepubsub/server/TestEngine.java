@@ -6,14 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.flowable.cmmn.api.CmmnEngineConfigurationApi;
 import org.flowable.common.engine.api.query.Query;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.common.engine.impl.persistence.entity.Entity;
+import org.flowable.engine.HistoryService;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.ProcessEngines;
+import org.flowable.engine.RuntimeService;
+import org.flowable.engine.history.HistoricProcessInstance;
+import org.flowable.engine.runtime.ProcessInstance;
 import org.flowable.job.api.Job;
 import org.flowable.job.service.impl.persistence.entity.JobEntity;
 
@@ -24,7 +29,7 @@ record TestEngine(ProcessEngine engine) {
      * A query for one kind of instance, such as running process instances, and a function that deletes such an instance
      * by its id.
      */
-    private record Instances(Query<?, ?> query, Consumer<String> delete) {}
+    private record Instances(String name, Query<?, ?> query, Consumer<String> delete) {}
 
     /** Finds the engine in Flowable's {@code ProcessEngines} registry that uses this data source. */
     static Optional<TestEngine> on(DataSource database) {
@@ -65,26 +70,74 @@ record TestEngine(ProcessEngine engine) {
         return found;
     }
 
+    /** Describes the instances that exist, as in {@code running process instances (2)}; empty if there are none. */
+    List<String> contents() {
+        List<String> contents = new ArrayList<>();
+        for (Instances kind : kinds()) {
+            long count = kind.query().count();
+            if (count > 0) {
+                contents.add(kind.name() + " (" + count + ")");
+            }
+        }
+        return contents;
+    }
+
+    boolean hasCases() {
+        return caseKinds().stream().anyMatch(kind -> kind.query().count() > 0);
+    }
+
+    /** Deletes these process instances, as far as they exist, with their jobs and history. No job may be running. */
+    void deleteProcessInstances(Set<String> ids) {
+        if (ids.isEmpty()) {
+            return;
+        }
+        RuntimeService runtime = engine.getRuntimeService();
+        for (ProcessInstance instance : runtime.createProcessInstanceQuery()
+                .processInstanceIds(ids)
+                .excludeSubprocesses(true)
+                .list()) {
+            runtime.deleteProcessInstance(instance.getId(), "The test has ended");
+        }
+        HistoryService history = engine.getHistoryService();
+        for (HistoricProcessInstance instance : history.createHistoricProcessInstanceQuery()
+                .processInstanceIds(ids)
+                .excludeSubprocesses(true)
+                .finished()
+                .list()) {
+            history.deleteHistoricProcessInstance(instance.getId());
+        }
+    }
+
     /** Returns the kinds of instances in the order of their deletion: running instances before their history. */
     private List<Instances> kinds() {
         List<Instances> kinds = new ArrayList<>();
         kinds.add(new Instances(
+                "running process instances",
                 engine.getRuntimeService().createProcessInstanceQuery().excludeSubprocesses(true),
                 id -> engine.getRuntimeService().deleteProcessInstance(id, "The test has ended")));
+        kinds.addAll(caseKinds());
+        kinds.add(new Instances(
+                "ended process instances in the history",
+                engine.getHistoryService().createHistoricProcessInstanceQuery().finished(),
+                engine.getHistoryService()::deleteHistoricProcessInstance));
+        return kinds;
+    }
+
+    private List<Instances> caseKinds() {
+        List<Instances> kinds = new ArrayList<>();
         Object cases = engine.getProcessEngineConfiguration()
                 .getEngineConfigurations()
                 .get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
         if (cases instanceof CmmnEngineConfigurationApi cmmn) {
             kinds.add(new Instances(
+                    "running case instances",
                     cmmn.getCmmnRuntimeService().createCaseInstanceQuery(),
                     cmmn.getCmmnRuntimeService()::deleteCaseInstance));
             kinds.add(new Instances(
+                    "case instances in the history",
                     cmmn.getCmmnHistoryService().createHistoricCaseInstanceQuery(),
                     cmmn.getCmmnHistoryService()::deleteHistoricCaseInstance));
         }
-        kinds.add(new Instances(
-                engine.getHistoryService().createHistoricProcessInstanceQuery().finished(),
-                engine.getHistoryService()::deleteHistoricProcessInstance));
         return kinds;
     }
 

@@ -193,11 +193,7 @@ public final class TestInbox {
      *     this view's data source
      */
     public void resetWithInstances() {
-        TestEngine found = engine.get()
-                .orElseThrow(
-                        () -> new IllegalStateException(
-                                "No running engine has this data source. Pass"
-                                        + " engine.getProcessEngineConfiguration().getDataSource(), and give each engine its own name"));
+        TestEngine found = requireEngine();
         // Messages start instances, and instances publish messages, so repeat until neither is left.
         for (int round = 0; round < MAX_ROUNDS; round++) {
             reset();
@@ -206,5 +202,28 @@ public final class TestInbox {
             }
         }
         throw new IllegalStateException("The engine does not stay empty: something keeps starting instances");
+    }
+
+    /**
+     * Begins a test that plays the deployed models in many interleavings of their messages, jobs and user actions. This
+     * view's timeout limits each step.
+     *
+     * @throws IllegalStateException if no engine has this view's data source
+     */
+    public Interleavings interleavings() {
+        TestEngine found = requireEngine();
+        return new Interleavings(scenario -> {
+            try (Stage stage = Stage.takeOver(server, found, tables, timeout)) {
+                new Exploration(stage, scenario).play();
+            }
+        });
+    }
+
+    private TestEngine requireEngine() {
+        return engine.get()
+                .orElseThrow(
+                        () -> new IllegalStateException(
+                                "No running engine has this data source. Pass"
+                                        + " engine.getProcessEngineConfiguration().getDataSource(), and give each engine its own name"));
     }
 }

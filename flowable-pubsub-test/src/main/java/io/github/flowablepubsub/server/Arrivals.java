@@ -1,0 +1,205 @@
+package io.github.flowablepubsub.server;
+
+import com.google.pubsub.v1.PubsubMessage;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Gets the messages of one run from the server into the inbox, through the channels' consumers.
+ *
+ * <p>A listed message is published when it arrives. A message that the model sends is stored at once, but arrives only
+ * with its step: until then, nothing delivers it.
+ */
+final class Arrivals {
+
+    private final Stage stage;
+
+    /** The consumed Pub/Sub subscriptions of each topic, by the topic's full name. */
+    private final Map<String, List<PluginInternals.Source>> sources = new TreeMap<>();
+
+    private final Map<PluginInternals.Source, Long> earlierDuplicates = new HashMap<>();
+    private final List<RunMessage> pending = new ArrayList<>();
+    private final List<RunMessage> arrived = new ArrayList<>();
+
+    /** The rows as last read, in the sequence of their lanes. */
+    private List<InboxRow> rows = List.of();
+
+    private int sent;
+
+    Arrivals(Stage stage, List<Scenario.Publication> listed) {
+        this.stage = stage;
+        for (PluginInternals.Source source : stage.sources) {
+            sources.computeIfAbsent(topicOf(source), unused -> new ArrayList<>())
+                    .add(source);
+            earlierDuplicates.put(source, stage.plugin.duplicates(source));
+        }
+        for (Scenario.Publication publication : listed) {
+            requirePlayable(publication.topic());
+            pending.add(new RunMessage("m" + (pending.size() + 1), publication));
+        }
+    }
+
+    private String topicOf(PluginInternals.Source source) {
+        return stage.server
+                .registry()
+                .subscription(source.subscription())
+                .config()
+                .getTopic();
+    }
+
+    private void requirePlayable(String topic) {
+        if (!sources.containsKey(topic)) {
+            throw new IllegalStateException("No channel consumes the topic " + ResourceNames.id(topic)
+                    + ". The deployed channels consume "
+                    + sources.keySet().stream().map(ResourceNames::id).toList());
+        }
+        for (PluginInternals.Source source : sources.get(topic)) {
+            if (source.acksAfterCorrelation()) {
+                throw new IllegalStateException("The interleavings can't play channel " + source.channel()
+                        + ", because it has policy.ack: afterCorrelation. Pub/Sub then decides when a message is"
+                        + " delivered again. To test the model, give the channel afterStore in this test");
+            }
+        }
+    }
+
+    /** Returns the messages that can arrive now. */
+    List<Step> possible() {
+        List<Step> steps = new ArrayList<>();
+        for (int i = 0; i < pending.size(); i++) {
+            RunMessage message = pending.get(i);
+            if (pending.subList(0, i).stream().noneMatch(message::isOrderedWith)) {
+                steps.add(new Step(Step.Kind.MESSAGE, message.key, message.key));
+            }
+        }
+        return steps;
+    }
+
+    /** Returns the messages that have arrived, in that sequence. */
+    List<RunMessage> arrived() {
+        return Collections.unmodifiableList(arrived);
+    }
+
+    /**
+     * Lets a message arrive, and returns when its channels have stored or dropped it. Sent messages that are older in
+     * one of its lanes arrive with it, because the plugin delivers them first.
+     */
+    RunMessage arrive(Step step) {
+        RunMessage message = pending.stream()
+                .filter(candidate -> candidate.key.equals(step.id()))
+                .findFirst()
+                .orElseThrow();
+        if (message.id == null) {
+            PubsubMessage content = message.publication.content();
+            message.id = stage.server.publish(
+                    message.publication.topic(),
+                    content.getData(),
+                    content.getAttributesMap(),
+                    content.getOrderingKey());
+            awaitStored();
+        }
+        admit(message);
+        return message;
+    }
+
+    private void admit(RunMessage message) {
+        pending.remove(message);
+        for (RunMessage other : List.copyOf(pending)) {
+            if (pending.contains(other) && isAheadInLane(other, message)) {
+                admit(other);
+            }
+        }
+        arrived.add(message);
+    }
+
+    private boolean isAheadInLane(RunMessage first, RunMessage second) {
+        return first.rows.stream().anyMatch(ahead -> second.rows.stream()
+                .anyMatch(row -> row.lane().equals(ahead.lane()) && rows.indexOf(ahead) < rows.indexOf(row)));
+    }
+
+    /** Adds the messages that the last step has published as steps, once they are stored. */
+    void collectSent() {
+        Set<String> known = all().map(message -> String.valueOf(message.id)).collect(Collectors.toSet());
+        int before = sent;
+        for (String topic : sources.keySet()) {
+            for (PubsubMessage published : stage.server.published(topic)) {
+                if (!known.contains(published.getMessageId())) {
+                    requirePlayable(topic);
+                    RunMessage message = new RunMessage("s" + ++sent, new Scenario.Publication(topic, published));
+                    message.id = published.getMessageId();
+                    pending.add(message);
+                }
+            }
+        }
+        if (sent > before) {
+            awaitStored();
+        }
+    }
+
+    /** Reads the messages' rows again. */
+    void refresh() {
+        rows = stage.rows.read();
+        all().forEach(message -> message.rows = rows.stream()
+                .filter(row -> row.messageId().equals(message.id))
+                .sorted(Comparator.comparing(row -> row.lane().channel()))
+                .toList());
+    }
+
+    /** Returns whether an older message of the row's lane awaits a retry, which the row has to wait for. */
+    boolean isBehindFailure(InboxRow row) {
+        return rows.subList(0, rows.indexOf(row)).stream()
+                .anyMatch(older -> older.lane().equals(row.lane()) && older.isFailing());
+    }
+
+    private Stream<RunMessage> all() {
+        return Stream.concat(arrived.stream(), pending.stream());
+    }
+
+    private void awaitStored() {
+        List<String> busy = Polling.eagerlyUntil(stage.timeout, this::busySubscriptions, List::isEmpty);
+        if (!busy.isEmpty()) {
+            throw new IllegalStateException("A message of " + String.join(" and ", busy) + " was not stored within "
+                    + stage.timeout + ". Is its channel paused, or does the log show an error?");
+        }
+    }
+
+    /**
+     * Counts rows and duplicates, because the client sends acks only every 100 ms. The ack is needed only for a message
+     * that was dropped for another reason. The rows are read last, so that they include all that was acked or counted.
+     */
+    private List<String> busySubscriptions() {
+        Map<PluginInternals.Source, Long> expectedRows = new HashMap<>();
+        sources.forEach((topic, consumers) -> {
+            int published = stage.server.published(topic).size();
+            for (PluginInternals.Source source : consumers) {
+                if (published > 0 && stage.server.unacked(source.subscription()) > 0) {
+                    long duplicates = stage.plugin.duplicates(source) - earlierDuplicates.getOrDefault(source, 0L);
+                    expectedRows.put(source, published - duplicates);
+                }
+            }
+        });
+        refresh();
+        return expectedRows.entrySet().stream()
+                .filter(expected -> rowsFrom(expected.getKey()) < expected.getValue())
+                .map(expected -> ResourceNames.id(expected.getKey().subscription()))
+                .toList();
+    }
+
+    private long rowsFrom(PluginInternals.Source source) {
+        Set<String> ids = stage.server.published(topicOf(source)).stream()
+                .map(PubsubMessage::getMessageId)
+                .collect(Collectors.toSet());
+        return rows.stream()
+                .filter(row -> ids.contains(row.messageId())
+                        && row.lane().channel().equals(source.channel())
+                        && row.lane().tenant().equals(source.tenant()))
+                .count();
+    }
+}

@@ -1,0 +1,186 @@
+package io.github.flowablepubsub.server;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Delivers the messages that have arrived in one run, one at a time, and words their outcomes.
+ *
+ * <p>After each step, the waiting and failing messages get another attempt, in the sequence of their arrival. In
+ * production, that attempt may come later, as after a look-up's backoff. The runs in which the message arrives later
+ * cover that.
+ */
+final class Deliveries {
+
+    /** A message in one of its channels. */
+    record Stored(RunMessage message, InboxRow row) {}
+
+    private record Change(RunMessage message, String outcome) {}
+
+    private final Stage stage;
+    private final Arrivals arrivals;
+    private final ModelNames names;
+
+    /** The last outcome that a step has reported, by row id. */
+    private final Map<Long, String> reported = new HashMap<>();
+
+    private final List<Stored> delivered = new ArrayList<>();
+
+    Deliveries(Stage stage, Arrivals arrivals, ModelNames names) {
+        this.stage = stage;
+        this.arrivals = arrivals;
+        this.names = names;
+    }
+
+    /** Lets a message arrive, delivers what can be delivered, and returns the sentences for the report. */
+    List<String> arrive(Step step) {
+        RunMessage message = arrivals.arrive(step);
+        List<Change> changes = deliverAll();
+        String arrival = "Message " + message.nameAndBody() + " arrives";
+        if (message.rows.isEmpty()) {
+            arrival += ", and is dropped as a duplicate or by a filter";
+        } else if (!changes.isEmpty() && changes.get(0).message() == message) {
+            arrival += ", and " + changes.remove(0).outcome();
+        }
+        List<String> sentences = new ArrayList<>(List.of(arrival + "."));
+        sentences.addAll(sentences(changes));
+        return sentences;
+    }
+
+    /** Delivers what the last step has made possible, and returns the sentences for the report. */
+    List<String> catchUp() {
+        if (find(row -> row.is("OPEN") || row.is("WAITING")).isEmpty()) {
+            return List.of();
+        }
+        arrivals.refresh();
+        return sentences(deliverAll());
+    }
+
+    private static List<String> sentences(List<Change> changes) {
+        return changes.stream()
+                .map(change -> "Message " + change.message().name() + " " + change.outcome() + ".")
+                .toList();
+    }
+
+    private List<Change> deliverAll() {
+        List<Change> changes = new ArrayList<>();
+        Set<Long> attempted = new HashSet<>();
+        long deadline = System.nanoTime() + stage.timeout.toNanos();
+        noteChanges(changes, /* afterAttempt= */ false);
+        for (Optional<Stored> next = next(attempted); next.isPresent(); next = next(attempted)) {
+            InboxRow row = next.get().row();
+            if (System.nanoTime() - deadline > 0) {
+                throw new IllegalStateException(
+                        "Message " + next.get().message().name() + " has had no outcome within " + stage.timeout
+                                + ". Is channel " + row.lane().channel() + " paused?");
+            }
+            if (!row.isDue()) {
+                stage.rows.makeDue(row);
+            }
+            attempted.add(row.id());
+            stage.plugin.deliverNext(row.lane());
+            arrivals.refresh();
+            int before = delivered.size();
+            noteChanges(changes, /* afterAttempt= */ true);
+            if (delivered.size() > before) {
+                attempted.clear();
+            }
+        }
+        return changes;
+    }
+
+    /** The plugin itself opens a held-back row, when the message before it has left the lane. */
+    private Optional<Stored> next(Set<Long> attempted) {
+        return find(row -> {
+            boolean mayGetFurther =
+                    row.isFailing() || (row.is("WAITING") && !row.hasReason("HELD_BACK") && row.mayHaveReceiver());
+            return (row.isDue() || (mayGetFurther && !attempted.contains(row.id()))) && !arrivals.isBehindFailure(row);
+        });
+    }
+
+    private void noteChanges(List<Change> changes, boolean afterAttempt) {
+        for (Stored stored : all().toList()) {
+            InboxRow row = stored.row();
+            boolean known = row.isDelivered()
+                    && delivered.stream().anyMatch(done -> done.row().id() == row.id());
+            String outcome = row.isDue() || known ? null : describe(row);
+            if (outcome != null && !outcome.equals(reported.put(row.id(), outcome))) {
+                if (row.isDelivered() && !afterAttempt) {
+                    throw Stage.sharedDatabase(
+                            "it has delivered message " + stored.message().name());
+                } else if (row.isDelivered()) {
+                    delivered.add(stored);
+                }
+                String channel = stored.message().rows.size() > 1
+                        ? " in channel " + row.lane().channel()
+                        : "";
+                changes.add(new Change(stored.message(), outcome + channel));
+            }
+        }
+    }
+
+    private String describe(InboxRow row) {
+        String reason = row.outcome().reason();
+        if (row.isDelivered()) {
+            return "is delivered" + receivers(row);
+        } else if (row.isFailing()) {
+            return "fails in its delivery, which is rolled back";
+        } else if (row.is("WAITING") && row.hasReason("NO_MATCH")) {
+            return "waits for a receiver";
+        } else if (row.is("WAITING") && row.hasReason("HELD_BACK")) {
+            return "waits behind an older message";
+        }
+        return switch (row.outcome().state()) {
+            case "WAITING" -> "waits as " + reason;
+            case "PARKED" -> "is parked as " + reason;
+            case "DISCARDED" -> "is discarded as " + reason;
+            default -> "triggers nothing (" + reason + ")";
+        };
+    }
+
+    private String receivers(InboxRow row) {
+        Map<String, Long> counts = stage.plugin.triggered(row.triggered()).stream()
+                .map(receiver -> names.ofElement(receiver.instance(), receiver.elementId())
+                        + names.inInstance(receiver.instance()))
+                .collect(Collectors.groupingBy(name -> name, TreeMap::new, Collectors.counting()));
+        return counts.isEmpty()
+                ? ""
+                : counts.entrySet().stream()
+                        .map(count -> (count.getValue() > 1 ? count.getValue() + " tokens at " : "") + count.getKey())
+                        .collect(Collectors.joining(" and ", " to ", ""));
+    }
+
+    private Stream<Stored> all() {
+        return arrivals.arrived().stream()
+                .flatMap(message -> message.rows.stream().map(row -> new Stored(message, row)));
+    }
+
+    /** Returns the first message, in the sequence of arrival, whose row meets the condition. */
+    Optional<Stored> find(Predicate<InboxRow> condition) {
+        return all().filter(stored -> condition.test(stored.row())).findFirst();
+    }
+
+    /** Returns the delivered messages, in the sequence of their delivery. */
+    List<Interleavings.Message> delivered() {
+        return delivered.stream()
+                .map(stored -> stored.message().outcome(stored.row()))
+                .toList();
+    }
+
+    /** Returns a text that is equal whenever the same messages have the same outcomes. */
+    String situation() {
+        return all().map(stored ->
+                        stored.message().key + " " + reported.get(stored.row().id()))
+                .sorted()
+                .collect(Collectors.joining(","));
+    }
+}

@@ -1,0 +1,47 @@
+package io.github.flowablepubsub.server;
+
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message's row in the inbox.
+ *
+ * @param triggered the column {@code TRIGGERED_}
+ * @param mayHaveReceiver false only if the row waits for an event subscription that does not exist
+ */
+record InboxRow(
+        long id,
+        String messageId,
+        Lane lane,
+        @Nullable String event,
+        MessageOutcome outcome,
+        @Nullable String triggered,
+        boolean mayHaveReceiver) {
+
+    /** The messages of a channel with one order key, which are delivered oldest first. */
+    record Lane(String channel, String tenant, String orderKey) {}
+
+    private static final Set<String> FAILURES = Set.of("PROCESS_FAILED", "INFRASTRUCTURE_FAILED", "IN_WORK");
+
+    boolean is(String state) {
+        return outcome.state().equals(state);
+    }
+
+    boolean hasReason(String reason) {
+        return reason.equals(outcome.reason());
+    }
+
+    /** Returns whether the last delivery attempt has failed, and the message awaits its retry. */
+    boolean isFailing() {
+        return is("OPEN") && FAILURES.stream().anyMatch(this::hasReason);
+    }
+
+    /** Returns whether the message is new or woken, and awaits a delivery attempt. */
+    boolean isDue() {
+        return is("OPEN") && !isFailing();
+    }
+
+    boolean isDelivered() {
+        return is("DONE") && outcome.reason() == null;
+    }
+}

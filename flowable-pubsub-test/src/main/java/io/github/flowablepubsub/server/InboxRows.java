@@ -1,0 +1,75 @@
+package io.github.flowablepubsub.server;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import javax.sql.DataSource;
+
+/** Reads all rows of the inbox, which holds only the messages of one run, and makes single rows due. */
+record InboxRows(DataSource database) {
+
+    /**
+     * Only a delivery attempt can tell whether a message has a receiver if it has no match key (a look-up), waits for
+     * an instance to end ({@code +}), or may be a BPMN message.
+     */
+    private static final String SELECT =
+            """
+            select i.ID_, i.MESSAGE_ID_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.ORDER_KEY_, i.EVENT_KEY_,
+                i.STATE_, i.REASON_, i.LAST_ERROR_, i.TRIGGERED_,
+                case when i.STATE_ <> 'WAITING' or i.REASON_ <> 'NO_MATCH'
+                    or not exists (select 1 from FLW_PUBSUB_MATCH_KEY k where k.INBOX_ID_ = i.ID_)
+                    or exists (select 1 from FLW_PUBSUB_MATCH_KEY k where k.INBOX_ID_ = i.ID_ and k.CONFIGURATION_ = '+')
+                    or exists (select 1 from ACT_RU_EVENT_SUBSCR s where s.EVENT_TYPE_ = 'message')
+                    or exists (select 1 from FLW_PUBSUB_MATCH_KEY k join ACT_RU_EVENT_SUBSCR s
+                        on s.EVENT_TYPE_ = k.EVENT_KEY_ and coalesce(s.CONFIGURATION_, '*') = k.CONFIGURATION_
+                        where k.INBOX_ID_ = i.ID_)
+                then 1 else 0 end
+            from FLW_PUBSUB_INBOX i order by i.PUBLISHED_AT_, i.ID_""";
+
+    /** The reason is set first, because MySQL assigns from left to right. */
+    private static final String MAKE_DUE =
+            """
+            update FLW_PUBSUB_INBOX set REASON_ = case when STATE_ = 'OPEN' then REASON_ end, STATE_ = 'OPEN',
+                NEXT_ATTEMPT_ = current_timestamp(6)
+            where ID_ = ? and STATE_ in ('OPEN', 'WAITING')""";
+
+    /** Returns the rows in the sequence that the plugin keeps within a lane. */
+    List<InboxRow> read() {
+        try (Connection connection = database.getConnection();
+                PreparedStatement query = connection.prepareStatement(SELECT);
+                ResultSet found = query.executeQuery()) {
+            List<InboxRow> rows = new ArrayList<>();
+            while (found.next()) {
+                String channel = found.getString(3);
+                rows.add(new InboxRow(
+                        found.getLong(1),
+                        found.getString(2),
+                        new InboxRow.Lane(channel, found.getString(4), found.getString(5)),
+                        found.getString(6),
+                        new MessageOutcome(channel, found.getString(7), found.getString(8), found.getString(9)),
+                        found.getString(10),
+                        found.getInt(11) == 1));
+            }
+            return rows;
+        } catch (SQLException e) {
+            throw InboxTables.unreadable(e);
+        }
+    }
+
+    /** Opens a waiting row as a wake-up does, or ends the backoff of a failing one. */
+    void makeDue(InboxRow row) {
+        try (Connection connection = database.getConnection();
+                PreparedStatement update = connection.prepareStatement(MAKE_DUE)) {
+            update.setLong(1, row.id());
+            update.executeUpdate();
+            if (!connection.getAutoCommit()) {
+                connection.commit();
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException("Can't make the message in row " + row.id() + " due", e);
+        }
+    }
+}

@@ -1,0 +1,240 @@
+package io.github.flowablepubsub.server;
+
+import com.google.protobuf.ByteString;
+import com.google.pubsub.v1.PubsubMessage;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plays the deployed models in many interleavings of their messages, jobs and user actions. Get it from
+ * {@link TestInbox#interleavings()}, list what can happen, and end with {@link #check}. Not thread safe.
+ *
+ * <pre>{@code
+ * inbox.interleavings()
+ *         .beforeEach(billing::clear)
+ *         .action("start the order", () -> runtime.startProcessInstanceByKey("order", Map.of("orderId", "4711")))
+ *         .message("payments", "{\"orderId\": \"4711\"}", Map.of("eventType", "paymentReceived"))
+ *         .message("payments", "{\"orderId\": \"4711\"}", Map.of("eventType", "orderCancelled"))
+ *         .check(run -> assertThat(billing.booked()).hasSize(run.delivered("paymentReceived").size()));
+ * }</pre>
+ *
+ * <p>Each run starts from an empty engine, and takes the listed steps and all jobs in another sequence. A message can
+ * also overtake a running job. If that job is rolled back, it runs again and <b>repeats its step</b>, as in production.
+ *
+ * <p>A pass covers only the listed messages, and a sample of their sequences. Two jobs never overlap, nor do a user and
+ * a delivery.
+ */
+public final class Interleavings {
+
+    /** The result of one run, for the assertions of {@link #check(Consumer)}. */
+    public interface Run {
+
+        /**
+         * Returns the run's messages in the sequence of their arrival. They include those that the model has sent to
+         * one of its own channels. A message that several channels have stored is returned once for each.
+         */
+        List<Message> messages();
+
+        /** Returns the messages of an event that have reached a receiver, in the sequence of their delivery. */
+        List<Message> delivered(String eventKey);
+
+        /** Returns the run's steps, worded as in the failure report. The wording is not API. */
+        List<String> steps();
+    }
+
+    /**
+     * A message, and its outcome at the end of a run.
+     *
+     * @param topic the topic's short name
+     * @param body the body, read as UTF-8
+     * @param attributes the Pub/Sub attributes
+     * @param event the event key; null if the message was dropped, or has no event key
+     * @param state {@code DONE}, {@code WAITING} if it came too late, {@code DISCARDED}, or {@code DROPPED} if the
+     *     channel did not store it, as with a duplicate
+     * @param reason why the message is in that state, such as {@code NO_MATCH}; null if it was delivered or dropped
+     */
+    public record Message(
+            String topic,
+            String body,
+            Map<String, String> attributes,
+            @Nullable String event,
+            String state,
+            @Nullable String reason) {}
+
+    private final Scenario scenario = new Scenario();
+    private final Consumer<Scenario> player;
+
+    Interleavings(Consumer<Scenario> player) {
+        this.player = player;
+    }
+
+    /** Adds code that runs on the empty engine before each run, for example to clear what a test double recorded. */
+    public Interleavings beforeEach(Runnable setUp) {
+        scenario.setUps.add(setUp);
+        return this;
+    }
+
+    /** Adds a message with a UTF-8 text body, which arrives once in each run. List it twice to play a duplicate. */
+    public Interleavings message(String topic, String body) {
+        return message(topic, body, Map.of());
+    }
+
+    /** Adds a message with a UTF-8 text body and attributes. */
+    public Interleavings message(String topic, String body, Map<String, String> attributes) {
+        return message(topic, body, attributes, "");
+    }
+
+    /**
+     * Adds a message with a UTF-8 text body and an ordering key. Messages with the same topic and ordering key arrive
+     * in the listed sequence.
+     *
+     * @param orderingKey empty if the message has no ordering key
+     */
+    public Interleavings message(String topic, String body, Map<String, String> attributes, String orderingKey) {
+        return message(topic, ByteString.copyFromUtf8(body).toByteArray(), attributes, orderingKey);
+    }
+
+    /**
+     * Adds a message with a binary body, as {@link #message(String, String, Map, String)} does.
+     *
+     * @param orderingKey empty if the message has no ordering key
+     */
+    public Interleavings message(String topic, byte[] body, Map<String, String> attributes, String orderingKey) {
+        PubsubMessage content = PubsubMessage.newBuilder()
+                .setData(ByteString.copyFrom(body))
+                .putAllAttributes(attributes)
+                .setOrderingKey(orderingKey)
+                .build();
+        scenario.messages.add(new Scenario.Publication(ResourceNames.topic(topic), content));
+        return this;
+    }
+
+    /**
+     * Adds your own code as a step, such as the start of an instance. It runs once in each run, on the test's thread.
+     * Actions keep their listed sequence. An exception fails the run.
+     *
+     * @param name names the step in the failure report
+     */
+    public Interleavings action(String name, Runnable action) {
+        scenario.actions.add(new Scenario.Action(name, action));
+        return this;
+    }
+
+    /** Completes every user task with this element id, each as a step of its own. Other user tasks stay open. */
+    public Interleavings userTask(String elementId) {
+        return userTask(elementId, Map.of());
+    }
+
+    /** Completes every user task with this element id, and sets these variables. */
+    public Interleavings userTask(String elementId, Map<String, ?> variables) {
+        scenario.userTasks.put(elementId, Collections.unmodifiableMap(new HashMap<>(variables)));
+        return this;
+    }
+
+    /**
+     * Lets the timer event with this element id fire once in each run, whatever its due date. List it again to let it
+     * fire again. Other timers never fire. The engine's clock does not move.
+     */
+    public Interleavings timer(String elementId) {
+        scenario.timers.add(elementId);
+        return this;
+    }
+
+    /**
+     * Allows instances that still wait at the end of a run. A stranded instance always fails the run.
+     *
+     * @param elementIds the elements at which they may wait; none to allow every element
+     */
+    public Interleavings allowWaiting(String... elementIds) {
+        scenario.mayWaitAnywhere |= elementIds.length == 0;
+        scenario.allowedWaits.addAll(List.of(elementIds));
+        return this;
+    }
+
+    /**
+     * Allows listed messages of this event that find no receiver in any run. Such a message otherwise fails the test,
+     * because it suggests a wrong correlation key.
+     */
+    public Interleavings allowUndelivered(String eventKey) {
+        scenario.allowedUndelivered.add(eventKey);
+        return this;
+    }
+
+    /**
+     * Sets the number of runs. The default is 100.
+     *
+     * @throws IllegalArgumentException if the number is less than 1
+     */
+    public Interleavings runs(int runs) {
+        scenario.runs = requirePositive("runs", runs);
+        return this;
+    }
+
+    /** Sets the seed of the random sequences. The same seed gives the same runs. The default is 1. */
+    public Interleavings seed(long seed) {
+        scenario.seed = seed;
+        return this;
+    }
+
+    /**
+     * Sets the number of steps after which a run counts as an endless loop. The default is 200.
+     *
+     * @throws IllegalArgumentException if the number is less than 1
+     */
+    public Interleavings maxSteps(int maxSteps) {
+        scenario.maxSteps = requirePositive("maxSteps", maxSteps);
+        return this;
+    }
+
+    /**
+     * Plays only one run, instead of searching. If the model has changed, the run skips the steps that no longer exist,
+     * and takes new steps when no listed one is possible.
+     *
+     * @param steps the text that the failure report shows for that run
+     */
+    public Interleavings replay(String steps) {
+        scenario.replay = steps;
+        return this;
+    }
+
+    /** Ends the search at its first failing run, which is all that the benchmark of the search needs. */
+    Interleavings untilFirstFailure() {
+        scenario.untilFirstFailure = true;
+        return this;
+    }
+
+    /** Plays the runs with only the built-in checks; see {@link #check(Consumer)}. */
+    public void check() {
+        check(run -> {});
+    }
+
+    /**
+     * Plays the runs. A run fails if a message is parked, a delivery or job keeps failing, a job with work to do is
+     * cancelled, or an instance has not ended. A message that came too late is no failure.
+     *
+     * <p>The async executor is stopped meanwhile. Afterwards, also after a failure, the executor is as it was, and the
+     * runs' instances, history and messages are deleted.
+     *
+     * @param assertions your own checks, which are called at the end of each run that has not failed yet. The engine
+     *     then still has the run's instances and history, and the server has the run's published messages
+     * @throws AssertionError if a run fails, with the steps of the shortest failing run. Also if a listed message, user
+     *     task or timer took effect in no run
+     * @throws IllegalStateException if the engine or the inbox is not empty at the start, another engine works on the
+     *     database, or the runs reach a case, an external worker task, or a channel with {@code afterCorrelation}
+     */
+    public void check(Consumer<Run> assertions) {
+        scenario.assertions = assertions;
+        player.accept(scenario);
+    }
+
+    private static int requirePositive(String name, int value) {
+        if (value < 1) {
+            throw new IllegalArgumentException(name + " must be at least 1, but is " + value);
+        }
+        return value;
+    }
+}

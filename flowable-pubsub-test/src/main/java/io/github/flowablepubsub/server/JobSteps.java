@@ -1,0 +1,92 @@
+package io.github.flowablepubsub.server;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import java.util.List;
+import java.util.concurrent.Future;
+import org.flowable.common.engine.impl.interceptor.CommandContext;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the jobs of one run, lets messages overtake them, and words what has happened. */
+final class JobSteps {
+
+    /** A message's delivery while a job's transaction is open. */
+    private final class Overlap {
+        final Move.Overtaking overtaking;
+
+        /** Null until the job has reached the moment. */
+        @Nullable
+        Future<List<String>> delivery;
+
+        boolean overtook;
+
+        Overlap(Move.Overtaking overtaking) {
+            this.overtaking = overtaking;
+        }
+
+        void begin(CommandContext job) {
+            delivery = stage.deliveryThread.submit(() -> deliveries.arrive(overtaking.message()));
+            overtook = JobLocks.awaitUnlessBlocked(delivery, job);
+        }
+    }
+
+    private final Stage stage;
+    private final Deliveries deliveries;
+    private final Multiset<String> failures = HashMultiset.create();
+    private boolean repeatedStep;
+
+    JobSteps(Stage stage, Deliveries deliveries) {
+        this.stage = stage;
+        this.deliveries = deliveries;
+    }
+
+    /** Returns whether a job was rolled back after its step, and was left to run again. */
+    boolean hasRepeatedStep() {
+        return repeatedStep;
+    }
+
+    /** Runs a job, and adds the step's sentences. Returns null unless the job has failed too often. */
+    @Nullable
+    Problem run(EngineSteps.Work job, String verb, Move.@Nullable Overtaking overtaking, List<String> sentences) {
+        Overlap overlap = overtaking == null ? null : new Overlap(overtaking);
+        JobRun run = overlap == null
+                ? new JobRun(Move.Moment.BEFORE_FLUSH, null)
+                : new JobRun(overlap.overtaking.moment(), overlap::begin);
+        Throwable failure = run.execute(stage.engine, job);
+        String start = job.title() + " " + verb;
+        if (overlap != null && overlap.delivery != null) {
+            List<String> meanwhile = stage.await(overlap.delivery);
+            sentences.add(start + ". " + moment(overlap));
+            meanwhile.forEach(sentence -> sentences.add("  " + sentence));
+            sentences.add(failure == null ? "The job commits." : lostRace(job));
+            return null;
+        } else if (failure == null) {
+            sentences.add(start + ".");
+            return null;
+        }
+        sentences.add(start + ", fails and is rolled back.");
+        failures.add(job.step().id());
+        return failures.count(job.step().id()) < RunPlayer.MAX_ATTEMPTS
+                ? null
+                : Problem.thrown(job.title() + " keeps failing.", failure);
+    }
+
+    private static String moment(Overlap overlap) {
+        if (!overlap.overtook) {
+            return "The next message seems to need a lock of the job, so the job goes on while it is delivered:";
+        }
+        return overlap.overtaking.moment() == Move.Moment.AFTER_STEP
+                ? "After its step, a message overtakes it:"
+                : "Just before it saves its changes, a message overtakes it:";
+    }
+
+    /** Any failure counts as a lost race here. If it has another cause, it recurs when the job runs alone. */
+    private String lostRace(EngineSteps.Work job) {
+        String id = job.step().id();
+        if (stage.engine.getManagementService().createJobQuery().jobId(id).count() == 0) {
+            return "The job is rolled back. It does not run again, because the message has cancelled it.";
+        }
+        repeatedStep = true;
+        return "The job loses the race and is rolled back. It will run again, and repeat its step.";
+    }
+}

@@ -1,0 +1,34 @@
+package io.github.flowablepubsub.server;
+
+import org.jspecify.annotations.Nullable;
+
+/** The next step of a run, and the message that overtakes it, if any. */
+record Move(Step step, @Nullable Overtaking overtaking) {
+
+    record Overtaking(Step message, Moment moment) {}
+
+    /** The moment within a job's transaction at which a message is delivered. */
+    enum Moment {
+        /** The job's first activity has completed, so what follows may read the message's changes. */
+        AFTER_STEP("<"),
+        /** The job has done all its work, but Flowable has not written it yet. */
+        BEFORE_FLUSH("<<");
+
+        final String sign;
+
+        Moment(String sign) {
+            this.sign = sign;
+        }
+    }
+
+    Move(Step step) {
+        this(step, null);
+    }
+
+    /** Returns the move as a word of {@link Interleavings#replay}, such as {@code book[0]<m2}. */
+    String key() {
+        return overtaking == null
+                ? step.key()
+                : step.key() + overtaking.moment().sign + overtaking.message().key();
+    }
+}

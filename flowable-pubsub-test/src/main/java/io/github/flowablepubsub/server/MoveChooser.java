@@ -1,0 +1,18 @@
+package io.github.flowablepubsub.server;
+
+import java.util.List;
+
+/** Decides the sequence of the steps in each run. */
+interface MoveChooser {
+
+    /**
+     * Returns the next move.
+     *
+     * @param possible the steps that can happen now; not empty, and in the same sequence whenever the run is repeated
+     * @param situation is equal in runs that have reached the same point, even in different sequences
+     */
+    Move choose(List<Step> possible, String situation);
+
+    /** Ends a run. The next call of {@link #choose} belongs to a new one. */
+    void runEnded();
+}

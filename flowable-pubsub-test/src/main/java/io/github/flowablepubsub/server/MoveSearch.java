@@ -1,0 +1,131 @@
+package io.github.flowablepubsub.server;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses random sequences, and favours those that no earlier run has tried.
+ *
+ * <p>A step draws a priority when it becomes possible, and keeps it, so that one job can lag behind many other steps.
+ * The step with the highest priority goes next. If that is a message, it may overtake one of the pending jobs.
+ *
+ * <p>The search also remembers which move has led from which situation to which. It passes over a move if all that can
+ * follow it has been tried. Once everything has been tried, it starts afresh, because a situation does not show the
+ * variables, which can depend on the sequence.
+ */
+final class MoveSearch implements MoveChooser {
+
+    /** The moves that are possible in one situation, and where the tried ones have led. */
+    private static final class Situation {
+        final int moves;
+        final Map<String, Situation> tried = new HashMap<>();
+
+        Situation(int moves) {
+            this.moves = moves;
+        }
+    }
+
+    private record Taken(Situation from, String move) {}
+
+    private record Candidate(Move move, double priority, double tieBreak) {}
+
+    private static final Comparator<Candidate> BEST_FIRST = Comparator.comparingDouble(Candidate::priority)
+            .thenComparingDouble(Candidate::tieBreak)
+            .reversed();
+
+    private final Situation end = new Situation(0);
+    private final SplittableRandom random;
+    private final Map<String, Situation> situations = new HashMap<>();
+    private final Map<String, Double> priorities = new HashMap<>();
+    private @Nullable Situation start;
+    private @Nullable Taken last;
+
+    MoveSearch(long seed) {
+        random = new SplittableRandom(seed);
+    }
+
+    @Override
+    public Move choose(List<Step> possible, String situation) {
+        List<Move> moves = byPriority(possible);
+        Situation here = situations.computeIfAbsent(situation, unused -> new Situation(moves.size()));
+        arriveAt(here);
+        Move chosen = moves.stream()
+                .filter(move -> leadsToUntried(here.tried.get(move.key())))
+                .findFirst()
+                .orElse(moves.get(0));
+        last = new Taken(here, chosen.key());
+        return chosen;
+    }
+
+    @Override
+    public void runEnded() {
+        arriveAt(end);
+        last = null;
+        priorities.clear();
+        if (!leadsToUntried(start)) {
+            situations.clear();
+        }
+    }
+
+    private void arriveAt(Situation situation) {
+        if (last == null) {
+            start = situation;
+        } else {
+            last.from().tried.put(last.move(), situation);
+        }
+    }
+
+    private List<Move> byPriority(List<Step> possible) {
+        List<Candidate> candidates = new ArrayList<>();
+        for (Step step : possible) {
+            double priority = priorities.computeIfAbsent(step.id(), unused -> random.nextDouble());
+            for (Move move : movesOf(step, possible)) {
+                candidates.add(new Candidate(move, priority, random.nextDouble()));
+            }
+        }
+        return candidates.stream().sorted(BEST_FIRST).map(Candidate::move).toList();
+    }
+
+    /** Overlaps go by the message's priority, or each pending message would be used up by the first jobs of a run. */
+    private static List<Move> movesOf(Step step, List<Step> possible) {
+        List<Move> moves = new ArrayList<>(List.of(new Move(step)));
+        for (Step job : possible) {
+            if (step.kind() == Step.Kind.MESSAGE && job.kind().canBeOvertaken()) {
+                for (Move.Moment moment : Move.Moment.values()) {
+                    moves.add(new Move(job, new Move.Overtaking(step, moment)));
+                }
+            }
+        }
+        return moves;
+    }
+
+    /**
+     * Returns whether an untried move can be reached.
+     *
+     * @param from where a move has led; null if the move itself is untried
+     */
+    private static boolean leadsToUntried(@Nullable Situation from) {
+        if (from == null) {
+            return true;
+        }
+        Set<Situation> seen = new HashSet<>(Set.of(from));
+        Deque<Situation> open = new ArrayDeque<>(seen);
+        while (!open.isEmpty()) {
+            Situation situation = open.pop();
+            if (situation.tried.size() < situation.moves) {
+                return true;
+            }
+            situation.tried.values().stream().filter(seen::add).forEach(open::push);
+        }
+        return false;
+    }
+}

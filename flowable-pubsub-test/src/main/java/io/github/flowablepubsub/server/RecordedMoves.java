@@ -1,0 +1,62 @@
+package io.github.flowablepubsub.server;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Repeats the run of a failure report. It takes the first recorded move that is possible, so that the run can also be
+ * played on the fixed model, which may have other jobs.
+ */
+final class RecordedMoves implements MoveChooser {
+
+    private final String text;
+    private final List<String> remaining;
+    private boolean fits;
+
+    RecordedMoves(String text) {
+        this.text = text;
+        this.remaining = new ArrayList<>(
+                Splitter.on(CharMatcher.whitespace()).omitEmptyStrings().splitToList(text));
+        this.fits = remaining.isEmpty();
+    }
+
+    @Override
+    public Move choose(List<Step> possible, String situation) {
+        for (Iterator<String> words = remaining.iterator(); words.hasNext(); ) {
+            Optional<Move> move = parse(words.next(), possible);
+            if (move.isPresent()) {
+                words.remove();
+                fits = true;
+                return move.get();
+            }
+        }
+        return new Move(possible.get(0));
+    }
+
+    private static Optional<Move> parse(String word, List<Step> possible) {
+        List<String> keys = Splitter.on('<').splitToList(word);
+        Move.Moment moment =
+                word.contains(Move.Moment.BEFORE_FLUSH.sign) ? Move.Moment.BEFORE_FLUSH : Move.Moment.AFTER_STEP;
+        Optional<Move.Overtaking> overtaking = find(keys.get(keys.size() - 1), possible)
+                .filter(rival -> rival.kind() == Step.Kind.MESSAGE)
+                .map(message -> new Move.Overtaking(message, moment));
+        return find(keys.get(0), possible)
+                .map(step -> new Move(step, step.kind().canBeOvertaken() ? overtaking.orElse(null) : null));
+    }
+
+    private static Optional<Step> find(String key, List<Step> possible) {
+        return possible.stream().filter(step -> step.key().equals(key)).findFirst();
+    }
+
+    @Override
+    public void runEnded() {
+        if (!fits) {
+            throw new IllegalArgumentException(
+                    "replay(\"" + text + "\") names no step of this test. Copy the text from the failure report");
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.github.flowablepubsub.server;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.flowable.bpmn.model.BoundaryEvent;
+import org.flowable.bpmn.model.CallActivity;
+import org.flowable.bpmn.model.FlowElement;
+import org.flowable.bpmn.model.StartEvent;
+import org.flowable.bpmn.model.SubProcess;
+import org.flowable.engine.runtime.ProcessInstance;
+import org.flowable.job.api.Job;
+
+/** The built-in checks, which fail a run without any assertion of the test. */
+record RunChecks(Stage stage, Scenario scenario, Deliveries deliveries, ModelNames names) {
+
+    /** The jobs that run an element of the model, as opposed to timers and Flowable's own bookkeeping. */
+    private static final Set<String> WORKING_HANDLERS =
+            Set.of("async-continuation", "async-after", "async-trigger", "async-send-event");
+
+    /** Checks for what no later step can undo. */
+    Optional<Problem> afterStep(List<Job> cancelled) {
+        return deliveries
+                .find(row -> row.is("PARKED"))
+                .map(parked ->
+                        problem(parked, "is parked as " + parked.row().outcome().reason()))
+                .or(() -> cancelledWork(cancelled));
+    }
+
+    private Optional<Problem> cancelledWork(List<Job> cancelled) {
+        return cancelled.stream()
+                .filter(this::hadWork)
+                .map(job -> names.ofElement(job.getProcessInstanceId(), job.getElementId()))
+                .min(Comparator.naturalOrder())
+                .map(element -> new Problem(
+                        "The job of " + element + " was cancelled, although it had work to do.",
+                        "Flowable deletes a job when its activity is interrupted, so the step may never run. Attach"
+                                + " cancellations and timers to the waits, not to or around asynchronous steps and"
+                                + " send tasks."));
+    }
+
+    private boolean hadWork(Job job) {
+        return job.getProcessInstanceId() != null
+                && WORKING_HANDLERS.contains(String.valueOf(job.getJobHandlerType()))
+                && !names.element(job.getProcessInstanceId(), job.getElementId())
+                        .map(stage.plugin::onlyEndsBranch)
+                        .orElse(false);
+    }
+
+    /** Checks a run in which no step is left. */
+    Optional<Problem> atEnd() {
+        return deliveries
+                .find(InboxRow::isFailing)
+                .map(failing -> problem(failing, "keeps failing in its delivery"))
+                .or(() -> deliveries
+                        .find(row -> row.is("WAITING") && row.hasReason("NO_EVENT_DEFINITION"))
+                        .map(unknown -> problem(unknown, "has no event definition")))
+                .or(this::unfinishedInstance);
+    }
+
+    private static Problem problem(Deliveries.Stored stored, String what) {
+        String error = Objects.requireNonNullElse(stored.row().outcome().error(), "");
+        String event = stored.row().event();
+        return new Problem("A message " + (event == null ? "" : event + " ") + what + ".", error);
+    }
+
+    private Optional<Problem> unfinishedInstance() {
+        List<String> running = stage.engine.getRuntimeService().createProcessInstanceQuery().list().stream()
+                .map(ProcessInstance::getId)
+                .sorted(Comparator.comparing(names::ofProcess).thenComparing(names.observer()::numberOf))
+                .toList();
+        if (running.isEmpty()) {
+            return Optional.empty();
+        } else if (!names.observer().instances().containsAll(running)) {
+            throw Stage.sharedDatabase("it has started a process instance");
+        }
+        requireNoExternalWorker();
+        return running.stream()
+                .filter(stage.plugin::isStranded)
+                .findFirst()
+                .map(this::stranded)
+                .or(() -> scenario.mayWaitAnywhere ? Optional.empty() : forbiddenWait(running));
+    }
+
+    private void requireNoExternalWorker() {
+        var jobs = stage.engine
+                .getManagementService()
+                .createExternalWorkerJobQuery()
+                .list();
+        if (!jobs.isEmpty()) {
+            Job job = jobs.get(0);
+            throw new IllegalStateException("The interleavings can't play the external worker task "
+                    + names.ofElement(job.getProcessInstanceId(), job.getElementId())
+                    + ". Test a copy of the model that has a user task in its place");
+        }
+    }
+
+    private Problem stranded(String instance) {
+        return new Problem(
+                "An instance of " + names.ofProcess(instance) + " is stranded: it has no token that can move.",
+                "Either a parallel join waits for a branch that has ended elsewhere, or a message and a job have ended"
+                        + " the last two branches at once. For the latter, end each branch in an asynchronous step.");
+    }
+
+    private Optional<Problem> forbiddenWait(List<String> running) {
+        for (String instance : running) {
+            List<String> forbidden = waitsOf(instance).stream()
+                    .filter(wait -> !scenario.allowedWaits.contains(wait))
+                    .toList();
+            if (!forbidden.isEmpty()) {
+                String waits = forbidden.stream()
+                        .map(wait -> names.ofElement(instance, wait))
+                        .collect(Collectors.joining(" and "));
+                return Optional.of(notEnded(
+                        instance,
+                        " It waits at " + waits + ".",
+                        "If it may wait there, add .allowWaiting(\"" + String.join("\", \"", forbidden)
+                                + "\"). A user task completes, and a timer fires, only if the test lists it."));
+            }
+        }
+        return running.stream().allMatch(instance -> waitsOf(instance).isEmpty())
+                ? Optional.of(notEnded(running.get(0), "", ""))
+                : Optional.empty();
+    }
+
+    private Problem notEnded(String instance, String where, String advice) {
+        return new Problem("An instance of " + names.ofProcess(instance) + " has not ended." + where, advice);
+    }
+
+    /** Returns the elements at which tokens wait, without those that only surround or watch such an element. */
+    private List<String> waitsOf(String instance) {
+        return stage.engine.getRuntimeService().getActiveActivityIds(instance).stream()
+                .filter(id -> names.element(instance, id).map(RunChecks::isWait).orElse(true))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static boolean isWait(FlowElement element) {
+        return !(element instanceof SubProcess
+                || element instanceof CallActivity
+                || element instanceof BoundaryEvent
+                || element instanceof StartEvent);
+    }
+}

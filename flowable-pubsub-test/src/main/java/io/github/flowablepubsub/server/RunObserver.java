@@ -1,0 +1,150 @@
+package io.github.flowablepubsub.server;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.flowable.common.engine.api.delegate.event.AbstractFlowableEventListener;
+import org.flowable.common.engine.api.delegate.event.FlowableEngineEventType;
+import org.flowable.common.engine.api.delegate.event.FlowableEntityEvent;
+import org.flowable.common.engine.api.delegate.event.FlowableEvent;
+import org.flowable.common.engine.impl.cfg.TransactionState;
+import org.flowable.common.engine.impl.context.Context;
+import org.flowable.common.engine.impl.interceptor.CommandContext;
+import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.runtime.ProcessInstance;
+import org.flowable.job.api.Job;
+import org.flowable.task.api.Task;
+import org.jspecify.annotations.Nullable;
+
+/** Records what the engine creates and cancels during one run. Thread safe. */
+final class RunObserver extends AbstractFlowableEventListener implements AutoCloseable {
+
+    /** Ends a loop without a wait state, which would otherwise never return to the run. */
+    private static final int MAX_ACTIVITIES = 2_000;
+
+    private static final String ACTIVITIES = RunObserver.class.getName() + ".activities";
+    private static final String RUNNING_JOB = RunObserver.class.getName() + ".job";
+
+    /** The job that a command executes, and the code to call whenever the job has completed an activity. */
+    private record RunningJob(String id, Runnable afterActivity) {}
+
+    private final ProcessEngine engine;
+
+    /** The definition id of each instance, oldest first. Includes instances whose start was rolled back. */
+    private final Map<String, String> instances = new LinkedHashMap<>();
+
+    /** The ids of the jobs and tasks, oldest first. Their own ids and times do not give a repeatable sequence. */
+    private final List<String> created = new ArrayList<>();
+
+    private final List<Job> cancelled = new ArrayList<>();
+
+    private RunObserver(ProcessEngine engine) {
+        this.engine = engine;
+    }
+
+    static RunObserver listeningTo(ProcessEngine engine) {
+        RunObserver observer = new RunObserver(engine);
+        engine.getRuntimeService()
+                .addEventListener(
+                        observer,
+                        FlowableEngineEventType.PROCESS_CREATED,
+                        FlowableEngineEventType.ENTITY_CREATED,
+                        FlowableEngineEventType.JOB_CANCELED,
+                        FlowableEngineEventType.ACTIVITY_COMPLETED);
+        return observer;
+    }
+
+    static void runsJob(CommandContext command, String jobId, Runnable afterActivity) {
+        command.addAttribute(RUNNING_JOB, new RunningJob(jobId, afterActivity));
+    }
+
+    @Override
+    public void onEvent(FlowableEvent event) {
+        CommandContext command = Context.getCommandContext();
+        if (command == null) {
+            return;
+        }
+        RunningJob running = (RunningJob) command.getAttribute(RUNNING_JOB);
+        if (event.getType() == FlowableEngineEventType.ACTIVITY_COMPLETED) {
+            countActivity(command);
+            if (running != null) {
+                running.afterActivity().run();
+            }
+        } else if (event instanceof FlowableEntityEvent about) {
+            onEntity(about, running);
+        }
+    }
+
+    private static void countActivity(CommandContext command) {
+        int count = Objects.requireNonNullElse((Integer) command.getAttribute(ACTIVITIES), 0) + 1;
+        if (count > MAX_ACTIVITIES) {
+            throw new IllegalStateException(
+                    "One transaction has run " + MAX_ACTIVITIES + " activities. The model may have an endless loop");
+        }
+        command.addAttribute(ACTIVITIES, count);
+    }
+
+    private synchronized void onEntity(FlowableEntityEvent event, @Nullable RunningJob running) {
+        Object entity = event.getEntity();
+        if (event.getType() == FlowableEngineEventType.JOB_CANCELED) {
+            // The last job of a multi-instance task cancels itself.
+            if (entity instanceof Job job && (running == null || !running.id().equals(job.getId()))) {
+                Context.getTransactionContext()
+                        .addTransactionListener(TransactionState.COMMITTED, unused -> addCancelled(job));
+            }
+        } else if (event.getType() == FlowableEngineEventType.PROCESS_CREATED) {
+            ProcessInstance instance = (ProcessInstance) entity;
+            instances.put(instance.getId(), instance.getProcessDefinitionId());
+        } else if (entity instanceof Job job) {
+            created.add(job.getId());
+        } else if (entity instanceof Task task) {
+            created.add(task.getId());
+        }
+    }
+
+    private synchronized void addCancelled(Job job) {
+        cancelled.add(job);
+    }
+
+    /** Returns the jobs whose cancellation was committed since the last call. */
+    synchronized List<Job> takeCancelled() {
+        List<Job> taken = List.copyOf(cancelled);
+        cancelled.clear();
+        return taken;
+    }
+
+    synchronized Set<String> instances() {
+        return Set.copyOf(instances.keySet());
+    }
+
+    synchronized @Nullable String definitionOf(String instance) {
+        return instances.get(instance);
+    }
+
+    /** Returns 1 for the run's first instance of a definition, 2 for its second, and so on. */
+    synchronized int numberOf(String instance) {
+        String definition = instances.get(instance);
+        return instances.keySet().stream()
+                        .filter(id -> Objects.equals(instances.get(id), definition))
+                        .toList()
+                        .indexOf(instance)
+                + 1;
+    }
+
+    synchronized int positionOf(String jobOrTask) {
+        return created.indexOf(jobOrTask);
+    }
+
+    @Override
+    public boolean isFailOnException() {
+        return true;
+    }
+
+    @Override
+    public void close() {
+        engine.getRuntimeService().removeEventListener(this);
+    }
+}

@@ -1,0 +1,16 @@
+package io.github.flowablepubsub.server;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What has happened in one run.
+ *
+ * @param steps the sentences of each step, joined by line breaks
+ * @param moves the words that make {@link Interleavings#replay} repeat the run
+ * @param repeatedStep whether a job has lost a race, so that its step ran again
+ * @param endless whether the run has reached the limit on steps
+ * @param problem null if the run has passed
+ */
+record RunResult(
+        List<String> steps, List<String> moves, boolean repeatedStep, boolean endless, @Nullable Problem problem) {}

@@ -1,0 +1,165 @@
+package io.github.flowablepubsub.server;
+
+import com.google.common.base.Throwables;
+import com.google.pubsub.v1.PubsubMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.flowable.engine.ProcessEngine;
+import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;
+
+/**
+ * The engine, the plugin and the server while the interleavings have taken them over: no job runs and no message is
+ * delivered unless a run chooses it. Closing the stage gives them back.
+ *
+ * <p>The database may be shared by mistake, so the stage deletes only what its runs have created.
+ */
+final class Stage implements AutoCloseable {
+
+    final PubSubServer server;
+    final TestEngine testEngine;
+    final ProcessEngine engine;
+    final PluginInternals plugin;
+    final InboxRows rows;
+    final Duration timeout;
+    final List<PluginInternals.Source> sources;
+
+    /** Delivers the messages. As in production, a delivery has no thread-local state of the test or of a job. */
+    final ExecutorService deliveryThread = Executors.newSingleThreadExecutor(task -> {
+        Thread thread = new Thread(task, "pubsub-interleavings");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private final InboxTables tables;
+    private final AsyncExecutor executor;
+    private final boolean executorWasActive;
+
+    private Stage(PubSubServer server, TestEngine testEngine, InboxTables tables, Duration timeout) {
+        this.server = server;
+        this.testEngine = testEngine;
+        this.engine = testEngine.engine();
+        this.tables = tables;
+        this.timeout = timeout;
+        this.plugin = new PluginInternals(engine);
+        this.rows = new InboxRows(tables.database());
+        this.executor = engine.getProcessEngineConfiguration().getAsyncExecutor();
+        this.executorWasActive = executor.isActive();
+        this.sources = existing(plugin.sources());
+    }
+
+    /** Leaves out the Pub/Sub subscriptions that the test's server lacks. A new consumer may still be creating one. */
+    private List<PluginInternals.Source> existing(List<PluginInternals.Source> all) {
+        Predicate<PluginInternals.Source> exists =
+                source -> server.registry().stats().containsKey(source.subscription());
+        boolean unused =
+                Polling.until(timeout, () -> all.stream().allMatch(exists.or(plugin::hasError)), Boolean::booleanValue);
+        return all.stream().filter(exists).toList();
+    }
+
+    static Stage takeOver(PubSubServer server, TestEngine engine, InboxTables tables, Duration timeout) {
+        Stage stage = new Stage(server, engine, tables, timeout);
+        if (!stage.plugin.isRunning()) {
+            throw new IllegalStateException("The Pub/Sub plugin is stopped. Start it before the interleavings");
+        }
+        server.reset(); // waits for the messages in transit, so that the next line sees them
+        stage.requireEmpty();
+        try {
+            stage.executor.shutdown();
+            stage.plugin.stopWorkers(timeout);
+            stage.emptyTables(); // may still have deduplication keys
+            return stage;
+        } catch (RuntimeException | Error e) {
+            stage.close();
+            throw e;
+        }
+    }
+
+    private void requireEmpty() {
+        List<String> found = new ArrayList<>(testEngine.contents());
+        found.addAll(tables.contents());
+        if (!found.isEmpty()) {
+            throw new IllegalStateException("The interleavings need an empty engine, but the database has "
+                    + String.join(", ", found) + ". Nothing was deleted. If the database is only for tests, call"
+                    + " inbox.resetWithInstances() first. Otherwise give the test a database of its own");
+        }
+    }
+
+    static IllegalStateException sharedDatabase(String evidence) {
+        return new IllegalStateException("Another engine works on the test's database: " + evidence
+                + ". Give the test a database of its own, or close other Spring contexts with @DirtiesContext");
+    }
+
+    /** Runs deliveries on their thread, and returns their result. */
+    <T> T deliver(Callable<T> deliveries) {
+        return await(deliveryThread.submit(deliveries));
+    }
+
+    <T> T await(Future<T> deliveries) {
+        // The deliveries' own timeouts come first, and say more.
+        Duration limit = timeout.multipliedBy(2);
+        try {
+            return deliveries.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            Throwables.throwIfUnchecked(cause);
+            throw new IllegalStateException(cause);
+        } catch (TimeoutException e) {
+            deliveries.cancel(true);
+            throw new IllegalStateException("A delivery has not ended within " + limit + ". Does a step hang?", e);
+        } catch (InterruptedException e) {
+            deliveries.cancel(true);
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted while waiting", e);
+        }
+    }
+
+    /** Deletes a run's instances with their history, and its messages. Does not wait for acks, which take long. */
+    void clear(Set<String> instances) {
+        testEngine.deleteProcessInstances(instances);
+        Set<String> published = server.registry().topicNames().stream()
+                .flatMap(topic -> server.published(topic).stream())
+                .map(PubsubMessage::getMessageId)
+                .collect(Collectors.toSet());
+        if (!rows.read().stream().map(InboxRow::messageId).allMatch(id -> published.contains(id) || isEntered(id))) {
+            throw sharedDatabase("the inbox has a message that did not come from the test's server");
+        }
+        emptyTables();
+        server.registry().forgetPublished();
+    }
+
+    /** An action may enter a message as an operator does. */
+    private static boolean isEntered(String messageId) {
+        return messageId.startsWith("entered-");
+    }
+
+    private void emptyTables() {
+        if (!Polling.until(timeout, tables::tryDeleteAll, Boolean::booleanValue)) {
+            throw new IllegalStateException("Can't empty the inbox within " + timeout + ", because of deadlocks");
+        }
+    }
+
+    @Override
+    public void close() {
+        deliveryThread.shutdownNow();
+        try {
+            server.reset();
+        } finally {
+            plugin.startWorkers();
+            if (executorWasActive) {
+                executor.start();
+            }
+        }
+    }
+}
