@@ -11,20 +11,18 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.flowable.engine.HistoryService;
 import org.flowable.engine.RuntimeService;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Import;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
-/**
- * An app that has the files of all recipes. In your own app, a test needs only {@code @SpringBootTest},
- * {@code @PubSubTopic} and these fields.
- */
+/** An app that has the files of all recipes. "Test a recipe" in {@code docs/recipes.md} has a version for your app. */
 @Tag("extended")
 @SpringBootTest(
-        classes = {TestApp.App.class, Billing.class},
+        classes = TestApp.App.class,
         webEnvironment = SpringBootTest.WebEnvironment.NONE,
         properties = {
             "flowable.pubsub.model-check.mode=fail",
@@ -33,6 +31,7 @@ import org.springframework.test.context.DynamicPropertySource;
             "flowable.process.async.executor.default-async-job-acquire-wait-time=200ms"
         })
 @PubSubTopic
+@Import(FakeBilling.class)
 abstract class AllRecipes {
 
     @Autowired
@@ -48,7 +47,7 @@ abstract class AllRecipes {
     HistoryService history;
 
     @Autowired
-    Billing billing;
+    FakeBilling billing;
 
     /** Copies the files as "Combine recipes" in {@code docs/recipes.md} says. */
     @DynamicPropertySource
@@ -70,7 +69,7 @@ abstract class AllRecipes {
         }
     }
 
-    @AfterEach
+    @BeforeEach
     void reset() {
         inbox.resetWithInstances();
         billing.clear();

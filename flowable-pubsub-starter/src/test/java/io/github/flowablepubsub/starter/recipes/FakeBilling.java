@@ -2,12 +2,14 @@ package io.github.flowablepubsub.starter.recipes;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.springframework.boot.test.context.TestComponent;
 
 /**
  * A fake of the bean {@code billing}, which records its calls as text, such as {@code book P-1 30}. Like a call to
  * another system, a call is not undone by a rollback.
  */
-public class Billing {
+@TestComponent("billing")
+public class FakeBilling {
     private final List<String> calls = new CopyOnWriteArrayList<>();
 
     public void book(String reference, long amount) {
