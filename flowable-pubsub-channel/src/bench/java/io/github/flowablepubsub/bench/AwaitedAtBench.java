@@ -21,7 +21,7 @@ final class AwaitedAtBench {
 
     private static final int RUNS = 7;
 
-    private static final String LOOKUP = ", \"receiverDelegateExpression\": \"${listener}\", \"awaitedAt\": {\""
+    private static final String LOOKUP = ", \"receiverDelegateExpression\": \"${lookup}\", \"awaitedAt\": {\""
             + Models.EVENT_KEY + "\": [\"warten\", \"rechnung\"]}";
 
     private final List<PubSubInboxService> sides;

@@ -50,7 +50,7 @@ final class LargeActionBench {
         this.scenario = scenario;
         this.subscriber = subscriber;
         ReceiverLookup lookup = message -> Optional.of(Delivery.withoutInstance(action));
-        node = OrderListener.addNode(scenario, 10, lookup);
+        node = OrderLookup.addNode(scenario, 10, lookup);
         runtime = node.engine.getRuntimeService();
     }
 

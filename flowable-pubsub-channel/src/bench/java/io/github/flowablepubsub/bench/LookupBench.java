@@ -2,7 +2,7 @@ package io.github.flowablepubsub.bench;
 
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 
-/** Measures the throughput of a channel with a look-up, beside the same listener in a plain subscriber. */
+/** Measures the throughput of a channel with a look-up, beside the same code in a plain subscriber. */
 final class LookupBench {
 
     private LookupBench() {}
@@ -13,11 +13,11 @@ final class LookupBench {
                 Node plain = Node.start(
                         theirs.counting.wrap(theirs.db.pool(EndToEndBench.POOL)),
                         PubSubEngineConfigurator.disabled())) {
-            Node node = new OrderListener().addNodeTo(ours, EndToEndBench.POOL);
-            OrderListener.deployProcess(plain);
+            Node node = new OrderLookup().addNodeTo(ours, EndToEndBench.POOL);
+            OrderLookup.deployProcess(plain);
             theirs.addStep(plain);
             Client client = Client.start(theirs.pubsub.endpoint(), Models.CHANNEL + "-sub", (message, reply) -> {
-                theirs.delivered(OrderListener.receive(
+                theirs.delivered(OrderLookup.receive(
                         plain.engine.getRuntimeService(), message.getData().toStringUtf8()));
                 reply.ack();
             });
@@ -26,11 +26,11 @@ final class LookupBench {
                         new EndToEndBench.Contender(
                                 "our channel with a look-up",
                                 ours,
-                                (prefix, count) -> OrderListener.startOrders(node, prefix, count)),
+                                (prefix, count) -> OrderLookup.startOrders(node, prefix, count)),
                         new EndToEndBench.Contender(
-                                "the same listener, then ack",
+                                "the same code, then ack",
                                 theirs,
-                                (prefix, count) -> OrderListener.startOrders(plain, prefix, count)));
+                                (prefix, count) -> OrderLookup.startOrders(plain, prefix, count)));
             }
         }
     }

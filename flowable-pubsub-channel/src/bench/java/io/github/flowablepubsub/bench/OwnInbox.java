@@ -84,12 +84,12 @@ final class OwnInbox implements AutoCloseable {
     private final LongAdder transactions = new LongAdder();
     private volatile boolean closed;
 
-    /** Starts an inbox whose workers call {@link OrderListener}. */
-    static OwnInbox withListener(Postgres server, int maxPerTransaction) throws SQLException {
+    /** Starts an inbox whose workers call {@link OrderLookup}. */
+    static OwnInbox withLookupCode(Postgres server, int maxPerTransaction) throws SQLException {
         return new OwnInbox(server, maxPerTransaction, pool -> {
             Node node = Node.start(pool, PubSubEngineConfigurator.disabled());
-            OrderListener.deployProcess(node);
-            return new Application(node, body -> OrderListener.receive(node.engine.getRuntimeService(), body));
+            OrderLookup.deployProcess(node);
+            return new Application(node, body -> OrderLookup.receive(node.engine.getRuntimeService(), body));
         });
     }
 
@@ -126,7 +126,7 @@ final class OwnInbox implements AutoCloseable {
         try (Connection connection = pool.getConnection();
                 PreparedStatement insert = connection.prepareStatement(INSERT)) {
             insert.setString(1, message.getMessageId());
-            insert.setString(2, OrderListener.orderOf(body));
+            insert.setString(2, OrderLookup.orderOf(body));
             insert.setString(3, body);
             insert.executeUpdate();
         } catch (SQLException e) {
@@ -162,7 +162,7 @@ final class OwnInbox implements AutoCloseable {
             while (rows.next()) {
                 String body = rows.getString("body");
                 receiver.accept(body);
-                orders.add(OrderListener.orderOf(body));
+                orders.add(OrderLookup.orderOf(body));
             }
         } catch (SQLException e) {
             throw new IllegalStateException("Can't claim messages", e);

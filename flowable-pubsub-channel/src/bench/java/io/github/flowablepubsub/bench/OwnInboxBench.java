@@ -4,7 +4,7 @@ import io.github.flowablepubsub.bench.EndToEndBench.Contender;
 import java.util.List;
 
 /**
- * Measures the throughput of a channel with a look-up, beside the same listener behind a hand-written inbox. That inbox
+ * Measures the throughput of a channel with a look-up, beside the same code behind a hand-written inbox. That inbox
  * runs in two forms: with one message per transaction, and with up to ten.
  */
 final class OwnInboxBench {
@@ -13,12 +13,12 @@ final class OwnInboxBench {
 
     static Report run(Postgres server) throws Exception {
         try (Scenario scenario = new Scenario(server);
-                OwnInbox single = OwnInbox.withListener(server, 1);
-                OwnInbox batched = OwnInbox.withListener(server, 10)) {
-            OrderListener listener = new OrderListener();
+                OwnInbox single = OwnInbox.withLookupCode(server, 1);
+                OwnInbox batched = OwnInbox.withLookupCode(server, 10)) {
+            OrderLookup lookup = new OrderLookup();
             // The number of workers is fixed, because the relay could otherwise add some.
-            Node node = OrderListener.addNode(
-                    scenario, EndToEndBench.POOL, settings -> settings.setRelayThreads(OwnInbox.WORKERS), listener);
+            Node node = OrderLookup.addNode(
+                    scenario, EndToEndBench.POOL, settings -> settings.setRelayThreads(OwnInbox.WORKERS), lookup);
             Contender ours = contender("our channel with a look-up", scenario, node);
             Contender one = contender("own inbox, one per transaction", single.scenario, single.node);
             Contender ten = contender("own inbox, ten per transaction", batched.scenario, batched.node);
@@ -29,8 +29,8 @@ final class OwnInboxBench {
                 side.requireEachOrderAt("invoice");
             }
             // A second delivery finds no receiver. The plugin would buffer it, whereas OwnInbox fails.
-            if (listener.misses() > 0) {
-                throw new IllegalStateException(ours.name() + ": " + listener.misses() + " look-ups found no receiver");
+            if (lookup.misses() > 0) {
+                throw new IllegalStateException(ours.name() + ": " + lookup.misses() + " look-ups found no receiver");
             }
             return report.note("Each order has moved exactly once, on every side.")
                     .note(Stats.text(
@@ -40,6 +40,6 @@ final class OwnInboxBench {
     }
 
     private static Contender contender(String name, Scenario scenario, Node node) {
-        return new Contender(name, scenario, (prefix, count) -> OrderListener.startOrders(node, prefix, count));
+        return new Contender(name, scenario, (prefix, count) -> OrderLookup.startOrders(node, prefix, count));
     }
 }

@@ -29,18 +29,18 @@ final class PollingBench {
     private record Round(List<Double> millis, double pollsPerSecond) {}
 
     private static final class Contender {
-        private final OrderListener listener = new OrderListener();
+        private final OrderLookup lookup = new OrderLookup();
         private final Scenario scenario;
         private final Node node;
         private int batches;
 
         Contender(Scenario scenario) {
             this.scenario = scenario;
-            this.node = listener.addNodeTo(scenario, EndToEndBench.POOL);
+            this.node = lookup.addNodeTo(scenario, EndToEndBench.POOL);
         }
 
         List<String> startOrders(int count) {
-            return OrderListener.startOrders(node, "fresh" + ++batches + "-", count);
+            return OrderLookup.startOrders(node, "fresh" + ++batches + "-", count);
         }
 
         /** Warms the node up, has it buffer the given number of messages, and stops it. */
@@ -81,10 +81,10 @@ final class PollingBench {
             backdate(age);
             node.plugin.runtime().start();
             publishAtRate(leadIn);
-            long missesBefore = listener.misses();
+            long missesBefore = lookup.misses();
             long begin = System.nanoTime();
             publishAtRate(orders);
-            double polls = (listener.misses() - missesBefore) * 1e9 / (System.nanoTime() - begin);
+            double polls = (lookup.misses() - missesBefore) * 1e9 / (System.nanoTime() - begin);
             List<Double> millis = scenario.latencies(orders, Duration.ofMinutes(3));
             node.plugin.runtime().stop();
             if (millis.contains(Double.POSITIVE_INFINITY)) {

@@ -15,10 +15,10 @@ import org.flowable.engine.RuntimeService;
 import org.flowable.engine.impl.util.CommandContextUtil;
 
 /**
- * An application's listener, which finds an order's receive task by business key and triggers it. A channel calls it as
+ * An application's code, which finds an order's receive task by business key and triggers it. A channel calls it as
  * its look-up, and a plain subscriber calls it directly.
  */
-final class OrderListener implements ReceiverLookup {
+final class OrderLookup implements ReceiverLookup {
 
     private static final String PROCESS =
             """
@@ -35,7 +35,7 @@ final class OrderListener implements ReceiverLookup {
 
     private final AtomicLong misses = new AtomicLong();
 
-    /** Adds a node with default settings, whose channel has this listener as its look-up. */
+    /** Adds a node with default settings, whose channel has this look-up. */
     Node addNodeTo(Scenario scenario, int connections) {
         return addNode(scenario, connections, this);
     }
@@ -48,8 +48,8 @@ final class OrderListener implements ReceiverLookup {
     static Node addNode(
             Scenario scenario, int connections, UnaryOperator<PubSubSettings> settings, ReceiverLookup lookup) {
         String channel = Models.channel(
-                Models.CHANNEL, Models.CHANNEL + "-sub", ", \"receiverDelegateExpression\": \"${listener}\"");
-        return scenario.addNode(connections, settings, Map.of("listener", lookup), node -> {
+                Models.CHANNEL, Models.CHANNEL + "-sub", ", \"receiverDelegateExpression\": \"${lookup}\"");
+        return scenario.addNode(connections, settings, Map.of("lookup", lookup), node -> {
             deployProcess(node);
             node.events()
                     .createDeployment()
