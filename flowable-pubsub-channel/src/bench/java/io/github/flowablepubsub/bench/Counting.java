@@ -54,6 +54,11 @@ final class Counting {
         return result;
     }
 
+    /** Returns the time that the counted calls have taken in all. */
+    double seconds() {
+        return nanos.values().stream().mapToLong(AtomicLong::get).sum() / 1e9;
+    }
+
     /** Returns the given counts without the commits and rollbacks. */
     static Map<String, Long> statements(Map<String, Long> counts) {
         Map<String, Long> statements = new TreeMap<>(counts);

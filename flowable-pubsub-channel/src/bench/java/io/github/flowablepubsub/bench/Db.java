@@ -3,32 +3,50 @@ package io.github.flowablepubsub.bench;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import org.postgresql.ds.PGSimpleDataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A PostgreSQL database for a benchmark.
+ * A database for a benchmark.
  *
- * @param source an unpooled data source for the database
- * @param postmaster the main process of the database server
+ * @param url its JDBC URL, which names the user
+ * @param postmaster the main process of the PostgreSQL server; null on MySQL, whose CPU time is not measured
  */
-record Db(PGSimpleDataSource source, ProcessHandle postmaster) {
+record Db(String url, @Nullable ProcessHandle postmaster) {
+
+    boolean isPostgres() {
+        return postmaster != null;
+    }
+
+    /** Returns the server's name and version. */
+    String product() throws SQLException {
+        try (Connection connection = connect()) {
+            DatabaseMetaData server = connection.getMetaData();
+            return server.getDatabaseProductName() + " " + server.getDatabaseProductVersion();
+        }
+    }
+
+    /** Opens a connection that belongs to no pool. */
+    Connection connect() throws SQLException {
+        return DriverManager.getConnection(url);
+    }
 
     /** Creates a connection pool for one node. */
     HikariDataSource pool(int size) {
-        return pool(source.getUrl(), size);
+        return pool(url, size);
     }
 
     static HikariDataSource pool(String url, int size) {
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(url);
-        config.setUsername("postgres");
         config.setMaximumPoolSize(size);
         config.setMinimumIdle(size);
         String distance = System.getProperty("bench.distance");
-        if (distance != null) {
+        if (distance != null && url.startsWith("jdbc:postgresql:")) {
             config.addDataSourceProperty("socketFactory", Distance.class.getName());
             config.addDataSourceProperty("socketFactoryArg", distance);
         }
@@ -36,7 +54,7 @@ record Db(PGSimpleDataSource source, ProcessHandle postmaster) {
     }
 
     void sql(String... statements) throws SQLException {
-        try (Connection connection = source.getConnection();
+        try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             for (String sql : statements) {
                 statement.execute(sql);
@@ -45,7 +63,7 @@ record Db(PGSimpleDataSource source, ProcessHandle postmaster) {
     }
 
     String text(String query) throws SQLException {
-        try (Connection connection = source.getConnection();
+        try (Connection connection = connect();
                 Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery(query)) {
             result.next();
@@ -55,6 +73,17 @@ record Db(PGSimpleDataSource source, ProcessHandle postmaster) {
 
     long number(String query) throws SQLException {
         return Long.parseLong(text(query));
+    }
+
+    /** Updates the statistics of all tables. */
+    void analyze() throws SQLException {
+        if (isPostgres()) {
+            sql("vacuum analyze");
+            return;
+        }
+        String tables = text("select /*+ SET_VAR(group_concat_max_len = 100000) */ group_concat(TABLE_NAME)"
+                + " from information_schema.TABLES where TABLE_SCHEMA = database()");
+        sql("analyze table " + tables);
     }
 
     /** Returns the SQL for a table whose only column, {@code g}, holds the numbers of the given range. */

@@ -66,7 +66,7 @@ final class Environment {
     private static String commitCost(Db db) throws SQLException {
         db.sql("create table PROBE (ID_ bigint)");
         List<Double> millis = new ArrayList<>();
-        try (Connection connection = db.source().getConnection();
+        try (Connection connection = db.connect();
                 PreparedStatement insert = connection.prepareStatement("insert into PROBE values (1)")) {
             for (int i = 0; i < 300; i++) {
                 long start = System.nanoTime();

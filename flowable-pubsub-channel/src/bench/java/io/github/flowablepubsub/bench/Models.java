@@ -59,13 +59,20 @@ final class Models {
                 .formatted(key, subscription, OUTSTANDING, more);
     }
 
-    /** The file of an inbound channel that does not use the plugin. Its events come from the bean {@code adapter}. */
-    static final String STOCK_CHANNEL =
-            """
-            {"key": "stock", "channelType": "inbound", "type": "expression",
-             "adapterDelegateExpression": "${adapter}", "deserializerType": "json",
-             "channelEventKeyDetection": {"fixedValue": "auftragAbgeschlossen"}}
-            """;
+    /**
+     * Returns the file of an inbound channel that does not use the plugin.
+     *
+     * @param adapter the name of the bean that passes events to the channel
+     * @param more further properties, each of which begins with a comma
+     */
+    static String stockChannel(String adapter, String more) {
+        return """
+                {"key": "stock", "channelType": "inbound", "type": "expression",
+                 "adapterDelegateExpression": "${%s}", "deserializerType": "json",
+                 "channelEventKeyDetection": {"fixedValue": "auftragAbgeschlossen"}%s}
+                """
+                .formatted(adapter, more);
+    }
 
     static String completion(String order) {
         return "{\"auftragId\": \"%s\", \"erledigtePositionen\": 3}".formatted(order);

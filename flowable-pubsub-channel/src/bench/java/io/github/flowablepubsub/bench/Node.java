@@ -70,7 +70,11 @@ final class Node implements AutoCloseable {
 
     /** Starts a node that has the plugin's tables and MyBatis mappings, but neither consumes nor delivers. */
     static Node quiet(DataSource pool) {
-        return start(pool, new PubSubEngineConfigurator(settings("127.0.0.1:1").setSubscriberEnabled(false)));
+        return quiet(pool, Map.of());
+    }
+
+    static Node quiet(DataSource pool, Map<Object, Object> beans) {
+        return start(pool, new PubSubEngineConfigurator(settings("127.0.0.1:1").setSubscriberEnabled(false)), beans);
     }
 
     static Node start(DataSource pool, PubSubEngineConfigurator plugin) {

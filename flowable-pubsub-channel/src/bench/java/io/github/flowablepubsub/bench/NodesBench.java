@@ -62,12 +62,7 @@ final class NodesBench {
     }
 
     private static Process start(Scenario scenario) throws IOException, InterruptedException, URISyntaxException {
-        Process node = Jvm.of(
-                        "nodes",
-                        Jvm.classPath(),
-                        NodesBench.class,
-                        scenario.db.source().getUrl(),
-                        scenario.pubsub.endpoint())
+        Process node = Jvm.of("nodes", Jvm.classPath(), NodesBench.class, scenario.db.url(), scenario.pubsub.endpoint())
                 .redirectErrorStream(true)
                 .start();
         CountDownLatch ready = new CountDownLatch(1);

@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /** A PostgreSQL server for one benchmark, durable as in production. Closing it deletes its files. */
 final class Postgres implements AutoCloseable {
@@ -59,13 +58,13 @@ final class Postgres implements AutoCloseable {
     Db create() throws SQLException {
         String name = "b" + UUID.randomUUID().toString().replace("-", "");
         sql("create database " + name);
-        Db db = new Db((PGSimpleDataSource) server.getDatabase("postgres", name), postmaster);
+        Db db = new Db(server.getJdbcUrl("postgres", name), postmaster);
         db.sql("create extension if not exists pg_stat_statements");
         return db;
     }
 
     void drop(Db db) throws SQLException {
-        sql("drop database if exists " + db.source().getDatabaseName() + " with (force)");
+        sql("drop database if exists " + db.text("select current_database()") + " with (force)");
     }
 
     private void sql(String sql) throws SQLException {

@@ -31,7 +31,11 @@ final class Scenario implements AutoCloseable {
     private final Map<String, Long> delivered = new ConcurrentHashMap<>();
 
     Scenario(Postgres server) throws SQLException {
-        db = server.create();
+        this(server.create());
+    }
+
+    Scenario(Db db) {
+        this.db = db;
         counting.on(false);
         subscribe(Models.CHANNEL);
     }

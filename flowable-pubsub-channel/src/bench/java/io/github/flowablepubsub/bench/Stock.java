@@ -4,6 +4,7 @@ import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.flowable.eventregistry.api.EventRegistry;
 import org.flowable.eventregistry.api.InboundEventChannelAdapter;
@@ -36,16 +37,34 @@ final class Stock implements AutoCloseable {
         }
     }
 
+    /** The name of the bean whose channel gets the events of {@link #received}. */
+    static final String ADAPTER = "adapter";
+
+    /** The name of a bean for further channels, which get no events. */
+    static final String IDLE_ADAPTER = "idleAdapter";
+
     final Node node;
     private final Adapter adapter = new Adapter();
 
+    /** Starts an engine, and deploys the process, the event and a channel. */
     Stock(DataSource pool) {
-        node = Node.start(pool, PubSubEngineConfigurator.disabled(), Map.of("adapter", adapter));
-        node.deploy();
-        node.events()
+        this(pool, started -> started.deploy()
+                .events()
                 .createDeployment()
-                .addChannelDefinition("stock.channel", Models.STOCK_CHANNEL)
-                .deploy();
+                .addChannelDefinition("stock.channel", Models.stockChannel(ADAPTER, ""))
+                .deploy());
+    }
+
+    /** Starts an engine, and deploys its files with {@code deploy}. */
+    Stock(DataSource pool, Consumer<Node> deploy) {
+        node = Node.start(
+                pool, PubSubEngineConfigurator.disabled(), Map.of(ADAPTER, adapter, IDLE_ADAPTER, new Adapter()));
+        deploy.accept(node);
+    }
+
+    /** Returns the beans that another node needs to load these channels. */
+    static Map<Object, Object> idleAdapters() {
+        return Map.of(ADAPTER, new Adapter(), IDLE_ADAPTER, new Adapter());
     }
 
     /** Delivers an event synchronously, in the caller's Flowable command if there is one. */

@@ -24,6 +24,8 @@ final class MySqlServer {
 
     static final Optional<Path> PROGRAM = find();
 
+    static final String MISSING = "no mysqld on the PATH. Install MySQL 8.4, or set MYSQLD to the program";
+
     private static @Nullable MySqlServer server;
 
     private final String url;
@@ -75,7 +77,7 @@ final class MySqlServer {
 
     private static Process run(Path directory, String... options) throws IOException {
         List<String> command = new ArrayList<>(List.of(
-                PROGRAM.orElseThrow().toString(),
+                PROGRAM.orElseThrow(() -> new IOException(MISSING)).toString(),
                 "--no-defaults",
                 "--datadir=" + directory.resolve("data"),
                 "--user=" + System.getProperty("user.name")));

@@ -57,8 +57,7 @@ public final class OnMySql implements ExecutionCondition, InvocationInterceptor,
         if (MySqlServer.PROGRAM.isPresent()) {
             return ConditionEvaluationResult.enabled("MySQL is installed");
         }
-        String reason = context.getDisplayName()
-                + " is skipped: no mysqld on the PATH. Install MySQL 8.4, or set MYSQLD to the program";
+        String reason = context.getDisplayName() + " is skipped: " + MySqlServer.MISSING;
         CONSOLE.println(reason);
         return ConditionEvaluationResult.disabled(reason);
     }
