@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { defineConfig } from "vitepress";
 import { checkSite } from "../src/check.js";
 import { diagramPlugin } from "../src/diagrams.js";
+import { inlineCodePlugin } from "../src/inline-code.js";
 import { linkPlugin } from "../src/links.js";
 import { builtAs, INDEX, readIndex, routeOf } from "../src/pages.js";
 import { repository, ROOT } from "../src/repository.js";
@@ -36,9 +37,7 @@ export default defineConfig({
     config(md) {
       linkPlugin(md, { pages, repository: repository(process.env) }, downloads);
       diagramPlugin(md);
-      // Vue would evaluate a Prometheus template such as `{{ $labels.channel }}`.
-      md.renderer.rules.code_inline = (tokens, index) =>
-        `<code v-pre>${md.utils.escapeHtml(tokens[index].content)}</code>`;
+      inlineCodePlugin(md);
     },
   },
 
@@ -49,7 +48,8 @@ export default defineConfig({
     outline: [2, 3],
     search: {
       provider: "local",
-      options: { detailedView: true, miniSearch: { searchOptions: { combineWith: "AND" } } },
+      // A fuzzy search for "dead" would find "read".
+      options: { detailedView: true, miniSearch: { searchOptions: { combineWith: "AND", fuzzy: false } } },
     },
   },
 
