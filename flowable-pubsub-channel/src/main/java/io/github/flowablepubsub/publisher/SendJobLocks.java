@@ -2,6 +2,7 @@ package io.github.flowablepubsub.publisher;
 
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.OwnTransaction;
 import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
@@ -141,7 +142,10 @@ final class SendJobLocks implements EngineLifecycleListener {
 
     private boolean isDone(String job, BooleanSupplier work) {
         try {
-            return jobs.getCommandExecutor().execute(context -> work.getAsBoolean());
+            return jobs.getCommandExecutor().execute(context -> {
+                OwnTransaction.beginIfMissing(context);
+                return work.getAsBoolean();
+            });
         } catch (RuntimeException e) {
             log.debug("Can't release the locks of send job {} now: {}", job, DatabaseFailures.summary(e));
             return false;
