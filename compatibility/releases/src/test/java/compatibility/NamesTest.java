@@ -42,6 +42,21 @@ class NamesTest {
         assertKept(Files.readAllLines(NAMES));
     }
 
+    /** The names include each JSON field's type, of every route and of health. */
+    @Test
+    void theAppsJsonSettingsChangeNoResponse() throws Exception {
+        List<String> names = probe(
+                Release.CURRENT,
+                "-Dspring.jackson.default-property-inclusion=non_empty",
+                "-Dspring.jackson.property-naming-strategy=UPPER_SNAKE_CASE",
+                "-Dspring.jackson.json.write.write-numbers-as-strings=true",
+                "-Dmanagement.endpoints.jackson.isolated-json-mapper=false");
+
+        assertThat(current.stream().filter(name -> name.matches("(GET|POST) .*")))
+                .contains("GET pubsubinbox/groups 200 .groups[].messages NUMBER")
+                .isSubsetOf(names);
+    }
+
     /** An HTTP route that {@code NamesProbe} never calls could be removed without failing a test. */
     @Test
     void theCompatibilityCheckCoversEveryDocumentedHttpRoute() throws IOException {
@@ -113,10 +128,11 @@ class NamesTest {
         }
     }
 
-    private static List<String> probe(Release release) throws Exception {
+    private static List<String> probe(Release release, String... jvmOptions) throws Exception {
         Path names = Path.of("target", "names-" + release + ".txt");
-        Process process =
-                release.java(NamesProbe.class).redirectOutput(names.toFile()).start();
+        ProcessBuilder java = release.java(NamesProbe.class).redirectOutput(names.toFile());
+        java.command().addAll(1, List.of(jvmOptions));
+        Process process = java.start();
         try {
             assertThat(process.onExit().get(5, TimeUnit.MINUTES).exitValue())
                     .as(() -> contentOf(release.log(NamesProbe.class)))

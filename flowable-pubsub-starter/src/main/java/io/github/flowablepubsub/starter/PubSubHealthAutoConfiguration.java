@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.starter;
 
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.starter.endpoint.OwnJson;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -52,7 +53,7 @@ public class PubSubHealthAutoConfiguration {
             return () -> {
                 PubSubHealth.Report report = report(configurator, properties, environment);
                 return org.springframework.boot.health.contributor.Health.status(report.status())
-                        .withDetails(report.details())
+                        .withDetails(OwnJson.within(report.details()))
                         .build();
             };
         }
@@ -72,7 +73,7 @@ public class PubSubHealthAutoConfiguration {
             return () -> {
                 PubSubHealth.Report report = report(configurator, properties, environment);
                 return org.springframework.boot.actuate.health.Health.status(report.status())
-                        .withDetails(report.details())
+                        .withDetails(OwnJson.within(report.details()))
                         .build();
             };
         }

@@ -14,6 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.InvocationContext;
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.OperationType;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.invoke.OperationInvoker;
@@ -24,7 +25,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
  * Guards requests to {@link InboxEndpoint}: a missing login or role gets 403, an invalid request gets 400 with the
- * reason, and a database outage gets 503.
+ * reason, and a database outage gets 503. Every JSON response leaves as {@link OwnJson}.
  *
  * @param requireLogin whether a login is needed
  */
@@ -59,7 +60,7 @@ public record InboxRequests(boolean requireLogin, InboxAccess access) implements
                 .filter(parameter -> !parameter.getType().equals(InboxEndpoint.Call.class))
                 .map(OperationParameter::getName)
                 .toList();
-        return context -> {
+        OperationInvoker guarded = context -> {
             SecurityContext login =
                     Objects.requireNonNullElse(context.resolveArgument(SecurityContext.class), SecurityContext.NONE);
             boolean isPage = type == OperationType.READ
@@ -87,6 +88,20 @@ public record InboxRequests(boolean requireLogin, InboxAccess access) implements
                 throw e;
             }
         };
+        return context -> withOwnJson(guarded.invoke(context));
+    }
+
+    /** The interface makes Actuator use its isolated mapper, which adds no root name or type id. */
+    private static final class Body extends OwnJson.Fields implements OperationResponseBody {
+        Body(Map<?, ?> fields) {
+            super(fields);
+        }
+    }
+
+    private static @Nullable Object withOwnJson(@Nullable Object result) {
+        return result instanceof WebEndpointResponse<?> response && response.getBody() instanceof Map<?, ?> fields
+                ? new WebEndpointResponse<>(new Body(fields), response.getStatus())
+                : result;
     }
 
     /**

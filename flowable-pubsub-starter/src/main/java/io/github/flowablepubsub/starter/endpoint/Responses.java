@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.starter.endpoint;
 
+import com.google.common.collect.Maps;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.operations.Timeline;
@@ -15,8 +16,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Turns response records into maps, lists and text. The JSON is then the same with Jackson 2 and 3, and whatever naming
- * strategy or date format the application has configured. Null components are left out.
+ * Turns response records into maps, lists and text, for {@link OwnJson} to write. Null components are left out.
  */
 @Internal
 public final class Responses {
@@ -108,7 +108,9 @@ public final class Responses {
             return fields(nested);
         } else if (value instanceof Collection<?> values) {
             return values.stream().map(Responses::plain).toList();
-        } else if (value instanceof Number || value instanceof Boolean || value instanceof Map) {
+        } else if (value instanceof Map<?, ?> entries) {
+            return new LinkedHashMap<>(Maps.transformValues(entries, entry -> entry == null ? null : plain(entry)));
+        } else if (value instanceof Number || value instanceof Boolean) {
             return value;
         }
         return value.toString();
