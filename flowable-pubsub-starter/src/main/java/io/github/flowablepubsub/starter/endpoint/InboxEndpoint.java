@@ -3,6 +3,7 @@ package io.github.flowablepubsub.starter.endpoint;
 import static org.springframework.boot.actuate.endpoint.web.WebEndpointHttpMethod.GET;
 import static org.springframework.boot.actuate.endpoint.web.WebEndpointHttpMethod.POST;
 
+import com.google.common.collect.Lists;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.operations.PubSubInboxService;
@@ -77,14 +78,18 @@ public class InboxEndpoint {
 
     /**
      * Handles the paths that no other operation matches: {@code console/} with a trailing slash, and the console's files
-     * below {@code assets/HASH/}.
+     * below {@code assets/HASH/}. Jersey prefers this pattern to a plain one with as many slashes, so the paths of
+     * {@link #readItem} come here too. The first selector keeps those of {@link #readResource} away.
      */
     @ReadOperation
-    public Object readOther(@Selector(match = Selector.Match.ALL_REMAINING) String[] path) {
-        if (path.length == 1 && InboxConsole.isPage(path[0])) {
+    public Object readOther(
+            Call call, @Selector String folder, @Selector(match = Selector.Match.ALL_REMAINING) String[] path) {
+        if (path.length == 0 && InboxConsole.isPage(folder)) {
             return InboxConsole.redirect();
+        } else if (path.length == 1) {
+            return readItem(call, folder, path[0]);
         }
-        Object file = InboxConsole.hashedFile(List.of(path));
+        Object file = InboxConsole.hashedFile(Lists.asList(folder, path));
         return file == null ? Responses.problem(WebEndpointResponse.STATUS_NOT_FOUND, "There is no such route") : file;
     }
 
