@@ -34,7 +34,8 @@ enum Release {
     SCHEMA_4_LAST_WITHOUT_TO_INSTANCE("0c4dcdad"),
     SCHEMA_4_FIRST_WITH_TO_INSTANCE("4e637df7"),
     SCHEMA_4_LAST_WITHOUT_TOKEN_CHECK("ecb554b1"),
-    LATEST("cf200a7e"),
+    SCHEMA_4_FIRST_WITH_TOKEN_CHECK("cf200a7e"),
+    LATEST("c847bda2"),
     CURRENT("current");
 
     static final Path STORED = Path.of("stored");

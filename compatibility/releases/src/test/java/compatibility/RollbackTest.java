@@ -109,6 +109,7 @@ class RollbackTest extends Deployments {
         "SCHEMA_4_LAST_WITHOUT_TO_INSTANCE, troubleshooting monitoring operations modelling upgrading",
         "SCHEMA_4_FIRST_WITH_TO_INSTANCE, troubleshooting monitoring operations modelling upgrading",
         "SCHEMA_4_LAST_WITHOUT_TOKEN_CHECK, troubleshooting monitoring operations modelling upgrading",
+        "SCHEMA_4_FIRST_WITH_TOKEN_CHECK, troubleshooting monitoring operations modelling upgrading",
         "LATEST, troubleshooting monitoring operations modelling upgrading"
     })
     void theSqlInAnEarlierReleasesDocsStillRunsOnTheCurrentSchema(Release release, String pages) throws IOException {
