@@ -388,8 +388,7 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,26)</version>
-                  <message>Build with JDK 17 to 25: Error Prone and the formatter depend on compiler internals. The jars run on 17 and later.</message>
+                  <version>[17,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
                   <version>[3.8,)</version>
@@ -495,6 +494,25 @@
       <id>lint</id>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>jdk-of-the-linters</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion>
+                      <version>[17,26)</version>
+                      <message>Run the linters with JDK 17 to 25: Error Prone and the formatter depend on compiler internals. Without -Plint, the build accepts any later JDK.</message>
+                    </requireJavaVersion>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
