@@ -27,7 +27,8 @@ jobs:
           ${{ fromJSON(github.event_name == 'pull_request'
           && '["readme", "compatibility", "site", "lint", "flowable-8", "cases"]'
           || '["readme", "compatibility", "site", "lint", "flowable-8", "cases",
-          "flowable-7", "admin-ui", "databases", "load", "spring-boot", "lines", "libraries", "bundle"]') }}
+          "flowable-7", "admin-ui", "databases", "load", "spring-boot", "second-data-source", "web-layers",
+          "lines", "libraries", "bundle"]') }}
         java: [17]
         include:
           - { stage: readme, java: 25 }
@@ -47,7 +48,7 @@ jobs:
         with:
           node-version: 22.22.3
       - uses: mamba-org/setup-micromamba@v2 # MySQL and Gradle are installed with it
-        if: matrix.stage == 'databases' || matrix.stage == 'lines' || matrix.stage == 'libraries'
+        if: matrix.stage == 'databases' || matrix.stage == 'second-data-source' || matrix.stage == 'lines' || matrix.stage == 'libraries'
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends prometheus
         if: startsWith(matrix.stage, 'flowable-') || matrix.stage == 'admin-ui' || matrix.stage == 'load'
       - run: .ci/run ${{ matrix.stage }}

@@ -56,7 +56,7 @@ final class SetupWarnings implements EngineLifecycleListener {
             log.warn("The engine's event dispatcher is off, so the Pub/Sub channel does not notice new event"
                     + " subscriptions or cancelled jobs. An early message then waits about a minute longer, and a"
                     + " cancelled step is not reported. Remove setEnableEventDispatcher(false): see"
-                    + " docs/versions.md#engine-settings");
+                    + " docs/configuration.md#flowable-settings");
         }
     }
 

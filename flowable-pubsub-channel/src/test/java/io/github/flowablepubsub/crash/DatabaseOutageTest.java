@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.lab.InterceptedDataSource;
 import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.testdb.OnMySql;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -14,8 +15,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -89,6 +92,16 @@ class DatabaseOutageTest {
             assertEachOnceInOrder(setting);
             assertThat(cut).isGreaterThan(5);
             assertThat(lines).isLessThan(300);
+        }
+    }
+
+    @Nested
+    @Tag("further-database")
+    @ExtendWith(OnMySql.class)
+    class MySql {
+        @Test
+        void terminatingConnectionsNeitherLosesNorDuplicatesMessages() {
+            terminatingDatabaseConnectionsDuringDeliveriesNeitherLosesNorDuplicatesMessages(TestDatabase.MARIADB);
         }
     }
 

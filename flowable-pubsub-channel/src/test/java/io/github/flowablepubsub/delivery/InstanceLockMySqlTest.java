@@ -7,6 +7,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @Tag("extended")
 @Tag("further-database")
+@Tag("spring-boot")
 @ExtendWith(OnMySql.class)
 class InstanceLockMySqlTest extends InstanceLockContract {
 

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(OnMySql.class)
 @Tag("extended")
 @Tag("further-database")
+@Tag("spring-boot")
 class ForgottenLocksMySqlTest extends ForgottenLocksContract {
     @Override
     TestDatabase kind() {
