@@ -28,6 +28,11 @@ public record RegisteredChannel(
         return new RegisteredChannel(id, config, options, model, others);
     }
 
+    /** Returns whether the channel is deployed for this tenant or for none, or gives its events a tenant itself. */
+    public boolean isMeantFor(String tenant) {
+        return id.tenantId().isEmpty() || id.tenantId().equals(tenant) || config.hasTenants();
+    }
+
     public InboundEventProcessingPipeline pipeline() {
         return (InboundEventProcessingPipeline) model.getInboundEventProcessingPipeline();
     }

@@ -117,8 +117,7 @@ public sealed interface ChannelFile {
          */
         @Nullable
         String fixedTenant() {
-            ChannelConfig.TenantDetection detection = config().channelEventTenantIdDetection();
-            return detection == null || config().tenantIdAttribute() != null ? null : detection.fixedValue();
+            return config().fixedTenant();
         }
 
         boolean listsMessageFor(String eventKey) {

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.wakeup;
 
+import com.google.common.base.Strings;
 import com.google.common.cache.CacheBuilder;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig;
@@ -15,11 +16,12 @@ import io.github.flowablepubsub.store.EngineMapper.MatchKey;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MatchKeys;
 import io.github.flowablepubsub.support.Texts;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +48,7 @@ public final class DoubleSubscriptions {
      * Identifies event subscriptions that compete for one message. The {@code definition} is empty if the policy allows
      * only one receiver across all definitions.
      */
-    private record Group(String eventKey, String configuration, String definition, @Nullable String tenantId) {}
+    private record Group(String eventKey, String configuration, String definition, String tenantId) {}
 
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
@@ -78,19 +80,13 @@ public final class DoubleSubscriptions {
 
     private void check(String eventKey, Set<String> configurations) {
         try {
-            List<ChannelConfig> sources = channels.all().stream()
-                    .map(RegisteredChannel::config)
-                    .filter(channel -> channel.mayBring(eventKey))
+            List<RegisteredChannel> sources = channels.all().stream()
+                    .filter(channel -> channel.config().mayBring(eventKey))
                     .toList();
-            Set<Cardinality> cardinalities = sources.stream()
-                    .map(channel -> channel.policy(eventKey).cardinality())
-                    .filter(cardinality -> cardinality != Cardinality.ALL)
-                    .collect(Collectors.toSet());
-            if (!cardinalities.isEmpty() && !isDeclaredForAll(eventKey, sources)) {
-                boolean one = cardinalities.contains(Cardinality.ONE);
+            if (!sources.stream().allMatch(channel -> channel.config().isBroadcast(eventKey))) {
                 transactions
                         .call(session -> session.engine().shared(eventKey, configurations))
-                        .forEach(configuration -> check(eventKey, configuration, one));
+                        .forEach(configuration -> check(eventKey, configuration, sources));
             }
         } catch (RuntimeException e) {
             if (DatabaseFailures.isDatabasesFault(e)) {
@@ -116,12 +112,50 @@ public final class DoubleSubscriptions {
         return !naming.isEmpty() && naming.stream().allMatch(channel -> channel.isBroadcast(eventKey));
     }
 
-    private void check(String eventKey, String configuration, boolean one) {
+    private void check(String eventKey, String configuration, List<RegisteredChannel> sources) {
         transactions.call(session -> session.engine().twins(eventKey, configuration, MAX_TWINS)).stream()
                 .filter(twin -> twin.eventKey().equals(eventKey)) // the column's collation may ignore case
-                .collect(Collectors.groupingBy(twin ->
-                        new Group(eventKey, twin.configuration(), one ? "" : twin.definition(), twin.tenantId())))
-                .forEach(this::report);
+                .collect(Collectors.groupingBy(twin -> Strings.nullToEmpty(twin.tenantId())))
+                .forEach((tenant, twins) -> {
+                    Cardinality allowed = allowed(eventKey, reaching(tenant, sources));
+                    if (allowed != Cardinality.ALL) {
+                        boolean one = allowed == Cardinality.ONE;
+                        twins.stream()
+                                .collect(Collectors.groupingBy(twin -> new Group(
+                                        eventKey, twin.configuration(), one ? "" : twin.definition(), tenant)))
+                                .forEach(this::report);
+                    }
+                });
+    }
+
+    /**
+     * Returns the channels whose messages reach a tenant. A channel without tenant detection reaches every tenant. But if
+     * it is deployed for another tenant, it counts only where no channel is meant for this one.
+     */
+    private static List<ChannelConfig> reaching(String tenant, List<RegisteredChannel> sources) {
+        List<ChannelConfig> meant = new ArrayList<>();
+        List<ChannelConfig> others = new ArrayList<>();
+        for (RegisteredChannel channel : sources) {
+            String fixed = channel.config().fixedTenant();
+            if (fixed == null || fixed.isEmpty() || fixed.equals(tenant)) {
+                (channel.isMeantFor(tenant) ? meant : others).add(channel.config());
+            }
+        }
+        return meant.isEmpty() ? others : meant;
+    }
+
+    /** Returns the strictest cardinality that these channels apply to an event. */
+    private static Cardinality allowed(String eventKey, List<ChannelConfig> sources) {
+        if (isDeclaredForAll(eventKey, sources)) {
+            return Cardinality.ALL;
+        }
+        Set<Cardinality> applied = sources.stream()
+                .map(channel -> channel.policy(eventKey).cardinality())
+                .collect(Collectors.toSet());
+        return Stream.of(Cardinality.ONE, Cardinality.ONE_PER_DEFINITION)
+                .filter(applied::contains)
+                .findFirst()
+                .orElse(Cardinality.ALL);
     }
 
     private void report(Group group, List<Subscription> twins) {

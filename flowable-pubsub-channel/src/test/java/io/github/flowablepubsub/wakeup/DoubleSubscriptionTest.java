@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.flowable.common.engine.api.delegate.event.AbstractFlowableEventListener;
 import org.flowable.common.engine.api.delegate.event.FlowableEvent;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a second event subscription with the same event and correlation key is reported as soon as it is
@@ -199,6 +202,61 @@ class DoubleSubscriptionTest {
         lab.startOrder("all-wait", "ambiguous");
         assertThat(await(lab.startOrder("all-wait", "ambiguous")).subscriptions())
                 .hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void cardinalityAllCountsOnlyForTheTenantOfItsChannel(boolean hasFixedTenant) {
+        String event = hasFixedTenant ? "fixed" : "deployed";
+        String tenant = hasFixedTenant ? ", \"channelEventTenantIdDetection\": {\"fixedValue\": \"north\"}" : "";
+        lab.server.createSubscription(event, lab.server.createTopic(event));
+        lab.node
+                .events()
+                .createDeployment()
+                .tenantId(hasFixedTenant ? "" : "north")
+                .addChannelDefinition(
+                        "north.channel",
+                        Models.channel(
+                                event,
+                                event,
+                                "{\"cardinality\": \"all\"}",
+                                "{\"fixedValue\": \"" + event + "\"}",
+                                tenant))
+                .deploy();
+        eventually("the channel is loaded", () -> lab.node.pubsub.consumers().stream()
+                .anyMatch(consumer -> consumer.channel().key().equals(event)));
+
+        String north = startTwo(event, "north");
+        String south = startTwo(event, "south");
+
+        assertThat(await(south).subscriptions())
+                .extracting(Subscription::tenantId)
+                .containsExactly("south", "south");
+        awaitAllChecked("afterwards-" + event);
+        assertThat(of(north)).isEmpty();
+    }
+
+    /** Starts two instances of a tenant that wait for the event with the same key, and returns one's id. */
+    private String startTwo(String event, String tenant) {
+        lab.node
+                .events()
+                .createDeployment()
+                .tenantId(tenant)
+                .addEventDefinition("e.event", Models.event(event))
+                .deploy();
+        lab.node
+                .engine
+                .getRepositoryService()
+                .createDeployment()
+                .tenantId(tenant)
+                .addString("p.bpmn20.xml", Models.chain(event, Models.catchEvent("wait", event)))
+                .deploy();
+        Supplier<String> start = () -> lab.node
+                .engine
+                .getRuntimeService()
+                .startProcessInstanceByKeyAndTenantId(event, Map.of("auftragId", "1"), tenant)
+                .getId();
+        return List.of(start.get(), start.get()).get(1);
     }
 
     @Test
