@@ -697,6 +697,7 @@
                 <include>**/modelcheck/ModelCheckMode.java</include>
                 <include>**/modelcheck/ModelFinding.java</include>
                 <include>**/operations/AuditOperation.java</include>
+                <include>**/operations/CheckStatus.java</include>
                 <include>**/operations/Diagnosis.java</include>
                 <include>**/operations/Diagram.java</include>
                 <include>**/operations/DoubleToken.java</include>

@@ -60,6 +60,33 @@ tests:
         eval_time: 155m
         exp_samples: []
 
+  - name: a check alerts after five minutes without a result, unless the database is unavailable
+    interval: 1m
+    input_series:
+      - { series: 'flowable_pubsub_check_unanswered_seconds{job="stale", instance="a", check="LATE_JOBS"}', values: "1+60x20" }
+      - { series: 'flowable_pubsub_check_unanswered_seconds{job="stale", instance="b", check="LATE_JOBS"}', values: "0x20" }
+      - { series: 'flowable_pubsub_inbox_away_seconds{job="stale", instance="a"}', values: "0x20" }
+      - { series: 'flowable_pubsub_check_unanswered_seconds{job="slow", instance="a", check="LATE_JOBS"}', values: "1+60x3 0 1+60x3 0x11" }
+      - { series: 'flowable_pubsub_check_unanswered_seconds{job="outage", instance="a", check="LATE_JOBS"}', values: "1+60x11 0x8" }
+      - { series: 'flowable_pubsub_inbox_away_seconds{job="outage", instance="a"}', values: "1+60x10 0x9" }
+    promql_expr_test:
+      - expr: count by (job, instance) (max_over_time(ALERTS{alertname="FlowablePubSubCheckFailing", alertstate="firing"}[1h]))
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{job="stale", instance="a"}', value: 1 }
+
+  - name: a node without a result hides no stall that another node reports
+    interval: 1m
+    input_series:
+      - { series: 'flowable_pubsub_instances_without_token{job="stranded", instance="a"}', values: "NaN NaN NaN NaN" }
+      - { series: 'flowable_pubsub_instances_without_token{job="stranded", instance="b"}', values: "1x3" }
+      - { series: 'flowable_pubsub_instances_without_token{job="starting", instance="a"}', values: "NaN NaN NaN NaN" }
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="FlowablePubSubInstanceWithoutToken", alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{job="stranded"}', value: 1 }
+
   - name: no app has ever reported
     interval: 1m
     promql_expr_test:

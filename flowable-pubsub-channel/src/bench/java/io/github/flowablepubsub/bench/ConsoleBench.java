@@ -8,12 +8,14 @@ import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.monitoring.InstanceMonitor;
+import io.github.flowablepubsub.operations.CheckStatus.Kind;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.Waits;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -119,15 +121,28 @@ final class ConsoleBench {
     private void measurePeriodicCheck(Node node) throws SQLException {
         EventPublisher events = new EventPublisher(List.of(), Measures.NONE);
         InstanceMonitor monitor = new InstanceMonitor(node.transactions(), node.channels(), events);
-        Bench.quiet(InstanceMonitor.class.getPackageName(), Level.ERROR);
+        Bench.quiet("io.github.flowablepubsub.instances", Level.ERROR);
         measure("periodic check", () -> {
-            monitor.check();
+            EnumSet.complementOf(EnumSet.of(Kind.STRANDED_INSTANCES)).forEach(check -> runCheck(monitor, check));
             return monitor.status().jobBacklog().late();
         });
-        measure("check for stranded instances", monitor::checkStranded);
+        LongSupplier stranded = () -> {
+            runCheck(monitor, Kind.STRANDED_INSTANCES);
+            return monitor.status().withoutToken();
+        };
+        measure("check for stranded instances", stranded);
         ConsoleData.addJoins(node, db);
-        measure("the same check, each instance with a token at a join", monitor::checkStranded);
+        measure("the same check, each instance with a token at a join", stranded);
         events.close();
+    }
+
+    private static void runCheck(InstanceMonitor monitor, Kind check) {
+        try {
+            monitor.run(check);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
     }
 
     private void measureAuditTrail() throws SQLException {

@@ -5,6 +5,8 @@ import io.github.flowablepubsub.channel.ChannelConfigReader;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.deployments.ModelCheck;
 import io.github.flowablepubsub.modelcheck.ModelCheckMode;
+import io.github.flowablepubsub.monitoring.InstanceMonitor;
+import io.github.flowablepubsub.operations.CheckStatus.Kind;
 import io.github.flowablepubsub.relay.Relay;
 import io.github.flowablepubsub.retention.Retention;
 import io.github.flowablepubsub.store.DatabaseFailures;
@@ -29,13 +31,13 @@ final class BackgroundTasks {
     private static final Duration READ_PAUSES = Duration.ofSeconds(5);
 
     /**
-     * The check for overdue instances runs once per this many refreshes of the paused channels. That is at least every
-     * 30 seconds, so an overdue instance is reported within a minute.
+     * The periodic checks run once per this many refreshes of the paused channels. That is at least every 30 seconds, so
+     * an overdue instance is reported within a minute.
      */
     private static final int PAUSE_READS_PER_INSTANCE_CHECK = 6;
 
     /** The check for stranded instances reads all executions, so by default it runs only every five minutes. */
-    private static final int PAUSE_READS_PER_TOKEN_CHECK = 60;
+    private static final int PAUSE_READS_PER_STRANDED_CHECK = 60;
 
     private static final Duration MARK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
@@ -46,11 +48,13 @@ final class BackgroundTasks {
     }
 
     private final ScheduledExecutorService scheduler;
+    private final InstanceMonitor monitor;
     private final List<Thread> loops = new CopyOnWriteArrayList<>();
     private final List<Future<?>> scheduled = new ArrayList<>();
     private volatile boolean stopped;
 
-    BackgroundTasks(ScheduledExecutorService scheduler) {
+    BackgroundTasks(ScheduledExecutorService scheduler, InstanceMonitor monitor) {
+        this.monitor = monitor;
         this.scheduler = scheduler;
     }
 
@@ -69,19 +73,15 @@ final class BackgroundTasks {
             TimeUnit.MILLISECONDS.sleep(Relay.RESIZE_INTERVAL.toMillis());
         });
 
+        for (Kind check : Kind.values()) {
+            monitor(check, pauses);
+        }
+
         every(MARK_INTERVAL, "mark long deliveries", () -> node.delivery
                 .running()
                 .markLongRunning(node.transactions));
         every(pauses, "read the paused channels", node.paused::refresh);
         every(sweep, "compare parked messages with their dead-letter jobs", () -> node.jobs.compare(node.transactions));
-        every(
-                pauses.multipliedBy(PAUSE_READS_PER_INSTANCE_CHECK),
-                "check for overdue instances and unsent events",
-                node.monitor::check);
-        every(
-                pauses.multipliedBy(PAUSE_READS_PER_TOKEN_CHECK),
-                "check for stranded instances",
-                node.monitor::checkStranded);
         every(fullSweep, "read the deployed channels", channels::refresh);
         every(fullSweep, "read the channels of other tenants' schemas", channels::reportOtherSchemas);
         every(fullSweep, "summarize the log", node.delivery.reporter()::summarize);
@@ -124,11 +124,34 @@ final class BackgroundTasks {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        monitor.stopped();
     }
 
-    /** Returns whether the wake-up, sweep and watchdog threads are alive. Never blocks. */
+    /** Returns whether the threads of the loops, such as wake-up, sweep and watchdog, are alive. Never blocks. */
     boolean areLoopsAlive() {
         return !stopped && !loops.isEmpty() && loops.stream().allMatch(Thread::isAlive);
+    }
+
+    /**
+     * Runs a periodic check on a thread of its own, so that a check that hangs holds up no other work. After a failure,
+     * even the rare check for stranded instances is retried as soon as the others.
+     */
+    private void monitor(Kind check, Duration pauses) {
+        Duration retry = pauses.multipliedBy(PAUSE_READS_PER_INSTANCE_CHECK);
+        Duration interval =
+                check == Kind.STRANDED_INSTANCES ? pauses.multipliedBy(PAUSE_READS_PER_STRANDED_CHECK) : retry;
+        loop("pubsub-monitor-" + check.subject().replace(' ', '-'), () -> {
+            Duration pause = interval;
+            try {
+                monitor.run(check);
+            } catch (RuntimeException | Error e) {
+                pause = retry;
+                logFailure("check for " + check.subject(), retry, e);
+            }
+            if (!stopped) { // a driver may have swallowed the interrupt
+                TimeUnit.MILLISECONDS.sleep(pause.toMillis());
+            }
+        });
     }
 
     private void loop(String threadName, Pass pass) {
@@ -155,12 +178,16 @@ final class BackgroundTasks {
             try {
                 work.run();
             } catch (RuntimeException | Error e) {
-                if (!stopped) {
-                    log.warn("Can't {}; trying again in {}: {}", what, pause, DatabaseFailures.summary(e));
-                }
+                logFailure(what, pause, e);
             }
         };
         scheduled.add(scheduler.scheduleWithFixedDelay(
                 Threads.surviving(logging), firstDelay.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    private void logFailure(String what, Duration pause, Throwable failure) {
+        if (!stopped) {
+            log.warn("Can't {}; trying again in {}: {}", what, pause, DatabaseFailures.summary(failure));
+        }
     }
 }

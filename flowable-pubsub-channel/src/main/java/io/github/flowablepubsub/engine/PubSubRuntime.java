@@ -8,6 +8,7 @@ import io.github.flowablepubsub.delivery.StuckDelivery;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.monitoring.InstanceMonitor;
+import io.github.flowablepubsub.operations.CheckStatus;
 import io.github.flowablepubsub.operations.InstanceStatus;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.TableState;
@@ -85,7 +86,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     public synchronized void start() {
         if (tasks == null) {
             node.modelCheck.checkAtStart();
-            BackgroundTasks started = new BackgroundTasks(node.scheduler);
+            BackgroundTasks started = new BackgroundTasks(node.scheduler, node.monitor);
             tasks = started;
             BypassedExtensions.warn(registry);
             warnings.checkPool(node);
@@ -158,11 +159,17 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     }
 
     /**
-     * Returns the instances that have waited too long for a message, and the outbound events that are still unsent. The
-     * result comes from the last check, which runs at least every 30 seconds. Never blocks.
+     * Returns the last results of the periodic checks, such as the instances that have waited too long for a message,
+     * and the outbound events that are still unsent. Most checks run at least every 30 seconds. Before you trust a zero,
+     * ask {@link #checkStatus} whether it is recent. Never blocks.
      */
     public InstanceStatus instanceStatus() {
         return node.monitor.status();
+    }
+
+    /** Returns whether a periodic check has a recent result, or fails or hangs. Never blocks. */
+    public CheckStatus checkStatus(CheckStatus.Kind check) {
+        return node.monitor.status(check);
     }
 
     /** Returns the paused channels as of the last query, which runs at least every 5 seconds. Never blocks. */

@@ -3,148 +3,116 @@ package io.github.flowablepubsub.monitoring;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.events.EventPublisher;
-import io.github.flowablepubsub.events.InboxEvent;
-import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.instances.FailedJobGroups;
 import io.github.flowablepubsub.instances.PendingJobQuery;
 import io.github.flowablepubsub.instances.SendQuery;
-import io.github.flowablepubsub.instances.WaitGroups;
-import io.github.flowablepubsub.instances.WaitQuery;
+import io.github.flowablepubsub.operations.CheckStatus;
+import io.github.flowablepubsub.operations.CheckStatus.Kind;
+import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.InstanceStatus;
-import io.github.flowablepubsub.operations.Waits;
+import io.github.flowablepubsub.operations.InstanceStatus.JobBacklog;
+import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
-import io.github.flowablepubsub.store.InstanceMapper.WaitRow;
-import io.github.flowablepubsub.support.Texts;
+import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.StringJoiner;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Objects;
+import java.util.function.Function;
 
 /**
- * Checks periodically for overdue instances, unsent events, failed or pending jobs, and stranded instances.
- * Reports instances that have become overdue or stranded, and jobs that have become late.
+ * Holds the periodic checks of a node, and puts their last results together. Each check runs, fails and keeps its result
+ * on its own. Thread safe.
  */
 @Internal
 public final class InstanceMonitor {
-    /** Applications may filter on this name. */
-    private static final Logger log = LoggerFactory.getLogger("io.github.flowablepubsub.instances.InstanceMonitor");
 
-    /**
-     * The maximum number of overdue instances that are reported to inbox listeners: half the capacity of the listeners'
-     * event queue. Further overdue instances are only counted.
-     */
-    private static final int MAX_TRACKED = 5000;
+    /** The longest time for which one check lets the next one wait. */
+    private static final Duration TURN = Duration.ofSeconds(2);
 
-    private static final int MAX_LINES = 20;
+    private record Unsent(List<Sends.Channel> channels, Map<String, Duration> pendingAges) {
+        static final Unsent NONE = new Unsent(List.of(), Map.of());
+    }
 
-    private final InboxTransactions transactions;
-    private final ChannelRegistry channels;
-    private final EventPublisher events;
-    private final PendingJobMonitor pendingJobs;
-    private final StrandedMonitor stranded;
-    private Set<String> reported = Set.of();
-    private volatile InstanceStatus status = new InstanceStatus(Map.of(), List.of());
+    private final Map<Kind, PeriodicCheck<?>> checks = new EnumMap<>(Kind.class);
+    private final Turns turns = new Turns(TURN);
+    private final LateJobCheck lateJobCheck;
+    private final PeriodicCheck<OverdueCheck.Result> overdue;
+    private final PeriodicCheck<Unsent> unsent;
+    private final PeriodicCheck<FailedJobs.Counts> failedJobs;
+    private final PeriodicCheck<JobBacklog> lateJobs;
+    private final PeriodicCheck<StrandedCheck.Result> stranded;
+
+    /** The time after which a run counts as hanging. */
+    private volatile Duration hangsAfter = Duration.ofMinutes(1);
 
     public InstanceMonitor(InboxTransactions transactions, ChannelRegistry channels, EventPublisher events) {
-        this.transactions = transactions;
-        this.channels = channels;
-        this.events = events;
-        this.pendingJobs = new PendingJobMonitor(transactions, channels, MAX_LINES);
-        this.stranded = new StrandedMonitor(transactions, channels, MAX_LINES);
+        lateJobCheck = new LateJobCheck(transactions, channels);
+        overdue =
+                add(Kind.OVERDUE_INSTANCES, new OverdueCheck(transactions, channels, events), OverdueCheck.Result.NONE);
+        unsent = add(Kind.UNSENT_EVENTS, counting(transactions, InstanceMonitor::countUnsent), Unsent.NONE);
+        failedJobs = add(
+                Kind.FAILED_JOBS,
+                counting(transactions, session -> new FailedJobGroups(session, channels).counts()),
+                FailedJobs.Counts.NONE);
+        lateJobs = add(Kind.LATE_JOBS, lateJobCheck, JobBacklog.NONE);
+        stranded = add(Kind.STRANDED_INSTANCES, new StrandedCheck(transactions, channels), StrandedCheck.Result.NONE);
+    }
+
+    private <R> PeriodicCheck<R> add(Kind kind, Check<R> check, R none) {
+        PeriodicCheck<R> periodic = new PeriodicCheck<>(kind, check, none);
+        checks.put(kind, periodic);
+        return periodic;
+    }
+
+    private static <R> Check<R> counting(InboxTransactions transactions, Function<InboxSession, R> query) {
+        return reported -> Check.Findings.of(transactions.call(query));
+    }
+
+    private static Unsent countUnsent(InboxSession session) {
+        SendQuery sends = new SendQuery(session);
+        return new Unsent(sends.find(null, null, 0).channels(), sends.pendingAges());
+    }
+
+    /** Runs one check on this thread, when it is that check's turn. A failure is rethrown. */
+    public void run(Kind kind) throws InterruptedException {
+        turns.run(Objects.requireNonNull(checks.get(kind))::run);
+    }
+
+    /** Notes that the checks are no longer run. Never blocks. */
+    public void stopped() {
+        checks.values().forEach(PeriodicCheck::stopped);
+    }
+
+    /** Returns the last result of each check. Never blocks. */
+    public InstanceStatus status() {
+        OverdueCheck.Result waits = overdue.result();
+        Unsent sends = unsent.result();
+        StrandedCheck.Result instances = stranded.result();
+        return new InstanceStatus(
+                waits.byChannel(),
+                sends.channels(),
+                sends.pendingAges(),
+                failedJobs.result(),
+                waits.notCounted(),
+                lateJobs.result(),
+                instances.count(),
+                instances.check());
+    }
+
+    /** Returns whether a check has a recent result. Never blocks. */
+    public CheckStatus status(Kind kind) {
+        return Objects.requireNonNull(checks.get(kind)).status(hangsAfter);
     }
 
     /** Returns a query that knows how long the jobs of the last check have been due. */
     public PendingJobQuery pendingJobs(InboxSession session) {
-        return new PendingJobQuery(session, channels, pendingJobs.knownSince());
+        return lateJobCheck.query(session);
     }
 
-    /** Returns the result of the last check. Never blocks. */
-    public InstanceStatus status() {
-        return status;
-    }
-
-    /**
-     * The result of one check for overdue instances.
-     *
-     * @param tracked ids of the newest overdue event subscriptions
-     * @param fresh the tracked waits that have not been reported yet
-     */
-    private record Overdue(Map<String, Long> byChannel, Set<String> tracked, List<WaitingInstance> fresh) {
-        static final Overdue NONE = new Overdue(Map.of(), Set.of(), List.of());
-    }
-
-    public synchronized void check() {
-        Overdue overdue = WaitQuery.anyLimit(channels) ? transactions.call(this::findOverdue) : Overdue.NONE;
-        reported = overdue.tracked();
-        report(overdue.fresh());
-        Map<String, Long> counts = new TreeMap<>(overdue.byChannel());
-        channels.all().forEach(channel -> counts.putIfAbsent(channel.id().key(), 0L));
-        InstanceStatus.JobBacklog backlog = pendingJobs.check();
-        status = transactions.call(session -> {
-            SendQuery sends = new SendQuery(session);
-            StrandedMonitor.Result found = stranded.last();
-            return new InstanceStatus(
-                    counts,
-                    sends.find(null, null, 0).channels(),
-                    sends.pendingAges(),
-                    new FailedJobGroups(session, channels).counts(),
-                    WaitGroups.notCounted(channels),
-                    backlog,
-                    found.ids().size(),
-                    found.check());
-        });
-    }
-
-    /** Counts the stranded instances, which reads all executions. The next {@link #check} publishes the count. */
-    public long checkStranded() {
-        stranded.check();
-        return stranded.last().ids().size();
-    }
-
-    private Overdue findOverdue(InboxSession session) {
-        WaitQuery query = new WaitQuery(session, channels, null, Waits.Filter.OVERDUE);
-        List<WaitRow> rows = query.newest(MAX_TRACKED);
-        return new Overdue(
-                query.instancesByChannel(),
-                rows.stream().map(WaitRow::id).collect(Collectors.toSet()),
-                query.describe(
-                        rows.stream()
-                                .filter(row -> !reported.contains(row.id()))
-                                .toList(),
-                        Map.of()));
-    }
-
-    private void report(List<WaitingInstance> fresh) {
-        fresh.stream()
-                .limit(MAX_LINES)
-                .forEach(each -> log.warn(
-                        "Instance overdue: {}{} has been waiting at {} for {}{} since {}, expected by {}. Search for it in the console, and check the publisher",
-                        each.instance(),
-                        keys(each),
-                        each.activity(),
-                        Texts.printable(each.event()),
-                        each.channel().isEmpty() ? "" : " of channel " + each.channel(),
-                        each.since(),
-                        each.expectedBy()));
-        if (fresh.size() > MAX_LINES) {
-            log.warn("{} more waits have become overdue; the console lists them", fresh.size() - MAX_LINES);
-        }
-        fresh.forEach(each -> events.publish(new InboxEvent.Overdue(each)));
-    }
-
-    private static String keys(WaitingInstance waiting) {
-        StringJoiner keys = new StringJoiner(", ", " (", ")").setEmptyValue("");
-        if (waiting.correlationKey() != null) {
-            keys.add("key " + Texts.printable(waiting.correlationKey()));
-        }
-        if (waiting.businessKey() != null) {
-            keys.add("business key " + Texts.printable(waiting.businessKey()));
-        }
-        return keys.toString();
+    /** Changes the time after which a run counts as hanging, so that a test need not wait for a minute. */
+    public void setHangsAfter(Duration time) {
+        hangsAfter = time;
     }
 }

@@ -14,6 +14,7 @@ import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.QueryLimits;
 import io.github.flowablepubsub.modelcheck.Shop;
 import io.github.flowablepubsub.monitoring.InstanceMonitor;
+import io.github.flowablepubsub.operations.CheckStatus.Kind;
 import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.LateJobs;
 import io.github.flowablepubsub.operations.PendingJob;
@@ -131,8 +132,8 @@ class ListLimitsTest {
     }
 
     @Test
-    void listenersHearOfALimitedNumberOfOverdueWaits_andOnlyOnce() {
-        int limit = QueryLimits.of("monitoring.InstanceMonitor.MAX_TRACKED");
+    void listenersHearOfALimitedNumberOfOverdueWaits_andOnlyOnce() throws InterruptedException {
+        int limit = QueryLimits.of("monitoring.OverdueCheck.MAX_TRACKED");
         rows.copy("ACT_RU_EVENT_SUBSCR", of(start(PROCESS, "late")), limit + 1, LONG_AGO);
         ChannelRegistry channels = new ChannelRegistry(name -> name);
         channels.reconcile(shop.registry());
@@ -140,8 +141,8 @@ class ListLimitsTest {
         EventPublisher events = new EventPublisher(List.of(event -> heard.incrementAndGet()), Measures.NONE);
         InstanceMonitor monitor = new InstanceMonitor(RetentionTest.transactions(shop.node), channels, events);
 
-        monitor.check();
-        monitor.check();
+        monitor.run(Kind.OVERDUE_INSTANCES);
+        monitor.run(Kind.OVERDUE_INSTANCES);
         events.flush(Duration.ofMinutes(1));
         events.close();
 

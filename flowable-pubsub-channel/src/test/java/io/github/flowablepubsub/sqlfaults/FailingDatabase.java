@@ -114,7 +114,8 @@ final class FailingDatabase {
     }
 
     private synchronized Fault faultOf(String name) {
-        boolean periodic = Thread.currentThread().getName().matches("pubsub-(sweep|scheduler)|.*(acquire|reset).*");
+        boolean periodic =
+                Thread.currentThread().getName().matches("pubsub-(sweep|scheduler|monitor-.*)|.*(acquire|reset).*");
         if (!periodic) {
             lastWork = Instant.now();
         }

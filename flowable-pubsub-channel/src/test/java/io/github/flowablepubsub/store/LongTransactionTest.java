@@ -151,7 +151,8 @@ class LongTransactionTest {
         Set<String> seen = new HashSet<>();
         return statements.stream()
                 .sorted(Comparator.comparingLong(Counted::cost).reversed())
-                .filter(statement -> !statement.thread().equals("pubsub-scheduler") || seen.add(statement.sql()))
+                .filter(statement ->
+                        !statement.thread().matches("pubsub-(scheduler|monitor-.*)") || seen.add(statement.sql()))
                 .toList();
     }
 

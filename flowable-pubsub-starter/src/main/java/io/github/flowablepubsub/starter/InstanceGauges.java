@@ -2,8 +2,11 @@ package io.github.flowablepubsub.starter;
 
 import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.operations.CheckStatus;
+import io.github.flowablepubsub.operations.CheckStatus.Kind;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.FailedJobs;
+import io.github.flowablepubsub.operations.InstanceStatus;
 import io.github.flowablepubsub.operations.Sends;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -12,6 +15,7 @@ import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /** Gauges for stuck instances, unsent events, jobs and paused channels, read from this node's cached state. */
@@ -37,26 +41,49 @@ final class InstanceGauges {
         this.paused = MultiGauge.builder("flowable.pubsub.channel.paused")
                 .description("1 while an operator has paused the channel")
                 .register(registry);
-        Gauge.builder("flowable.pubsub.instances.without.token", () -> runtime.instanceStatus()
-                        .withoutToken())
+        Gauge.builder(
+                        "flowable.pubsub.instances.without.token",
+                        figure(Kind.STRANDED_INSTANCES, InstanceStatus::withoutToken))
                 .description(
                         "running instances whose process or sub-process has no token, or only tokens at parallel joins")
                 .register(registry);
         failedJobs(registry, FailedJob.State.FAILING, FailedJobs.Counts::failing);
         failedJobs(registry, FailedJob.State.DEAD_LETTERED, FailedJobs.Counts::deadLettered);
-        Gauge.builder(
-                        "flowable.pubsub.jobs.pending.age",
-                        () -> runtime.instanceStatus().jobBacklog().age().toSeconds())
+        Gauge.builder("flowable.pubsub.jobs.pending.age", figure(Kind.LATE_JOBS, status -> status.jobBacklog()
+                        .age()
+                        .toSeconds()))
                 .description(
                         "for how long the oldest job has been due without finishing, without failed jobs and sends")
                 .baseUnit("seconds")
                 .register(registry);
+        for (Kind check : Kind.values()) {
+            Gauge.builder(
+                            "flowable.pubsub.check.unanswered",
+                            () -> runtime.checkStatus(check).unanswered().toSeconds())
+                    .description(
+                            "for how long a periodic check of this node has been running or failing since its last result")
+                    .baseUnit("seconds")
+                    .tag("check", check.name())
+                    .register(registry);
+        }
+    }
+
+    /**
+     * Reads a gauge's value from the last result of a check. If that result is not recent, a zero becomes NaN, because
+     * it would claim that nothing is stalled. Other values stay, so that their alerts keep firing.
+     */
+    private Supplier<Number> figure(Kind check, ToLongFunction<InstanceStatus> figure) {
+        return () -> {
+            boolean recent = runtime.checkStatus(check).state() == CheckStatus.State.CURRENT;
+            long value = figure.applyAsLong(runtime.instanceStatus());
+            return recent || value != 0 ? (double) value : Double.NaN;
+        };
     }
 
     private void failedJobs(MeterRegistry registry, FailedJob.State state, ToLongFunction<FailedJobs.Counts> count) {
         Gauge.builder(
                         "flowable.pubsub.jobs.failed",
-                        () -> count.applyAsLong(runtime.instanceStatus().failedJobs()))
+                        figure(Kind.FAILED_JOBS, status -> count.applyAsLong(status.failedJobs())))
                 .description("failed jobs of the processes and cases that use a Pub/Sub channel, without sends")
                 .tag("state", state.name())
                 .register(registry);
@@ -85,28 +112,25 @@ final class InstanceGauges {
         List<MultiGauge.Row<?>> ageRows = new ArrayList<>();
         for (Sends.Channel outbound : runtime.instanceStatus().outbound()) {
             ageRows.add(MultiGauge.Row.of(
-                    Tags.of("channel", outbound.channel()), () -> pendingSeconds(outbound.channel())));
+                    Tags.of("channel", outbound.channel()),
+                    figure(Kind.UNSENT_EVENTS, status -> pendingSeconds(status, outbound.channel()))));
             for (Sends.State state : Sends.State.values()) {
                 sendRows.add(MultiGauge.Row.of(
                         Tags.of("channel", outbound.channel(), "state", state.name()),
-                        () -> count(outbound.channel(), state)));
+                        figure(Kind.UNSENT_EVENTS, status -> count(status, outbound.channel(), state))));
             }
         }
         sends.register(sendRows);
         pendingAge.register(ageRows);
     }
 
-    private long pendingSeconds(String channel) {
-        return runtime.instanceStatus()
-                .pendingAges()
-                .getOrDefault(channel, Duration.ZERO)
-                .toSeconds();
+    private static long pendingSeconds(InstanceStatus status, String channel) {
+        return status.pendingAges().getOrDefault(channel, Duration.ZERO).toSeconds();
     }
 
     private MultiGauge.Row<?> overdueRow(String channel) {
-        return MultiGauge.Row.of(
-                Tags.of("channel", channel),
-                () -> runtime.instanceStatus().overdue().getOrDefault(channel, 0L));
+        return MultiGauge.Row.of(Tags.of("channel", channel), figure(Kind.OVERDUE_INSTANCES, status -> status.overdue()
+                .getOrDefault(channel, 0L)));
     }
 
     private boolean isPaused(String channel) {
@@ -114,8 +138,8 @@ final class InstanceGauges {
                 .anyMatch(pause -> pause.channel().equals(channel));
     }
 
-    private long count(String channel, Sends.State state) {
-        return runtime.instanceStatus().outbound().stream()
+    private static long count(InstanceStatus status, String channel, Sends.State state) {
+        return status.outbound().stream()
                 .filter(each -> each.channel().equals(channel))
                 .mapToLong(each -> each.count(state))
                 .sum();

@@ -120,6 +120,10 @@ final class OfficeTraffic {
         Map<String, Integer> values = database(minute);
         values.put("relay_up{}", 1);
         values.put("deliveries_stuck{}", 0);
+        // A check is slow after the daily restart, and fails for three minutes at noon.
+        values.put(
+                "check_unanswered_seconds{check=\"LATE_JOBS\"}",
+                age(minute, RESTART + 1, 1) + age(minute, 12 * HOUR, 3));
         values.put("jobs_cancelled_total{kind=\"SEND\"}", 0);
         values.put("jobs_cancelled_total{kind=\"STEP\"}", 0);
         values.put("subscriptions_double_total{}", 0);

@@ -5,6 +5,7 @@ import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.operations.CheckStatus;
 import io.github.flowablepubsub.operations.InstanceStatus;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
@@ -14,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
@@ -26,7 +28,18 @@ record ChannelResource(PubSubInboxService service, PubSubEngineConfigurator plug
             List<Record> channels,
             List<ChannelPause> pauses,
             List<Stuck> stuckDeliveries,
-            @Nullable Stranded stranded) {}
+            @Nullable Stranded stranded,
+            List<Check> checks) {}
+
+    record Check(String check, String state, long unansweredSeconds, @Nullable String error) {
+        static Check of(CheckStatus status) {
+            return new Check(
+                    status.check().name(),
+                    status.state().name(),
+                    status.unanswered().toSeconds(),
+                    status.error());
+        }
+    }
 
     /** This node's last count of stranded instances. A request must not count them, because that reads all executions. */
     record Stranded(long count, Instant countedAt, List<InstanceStatus.StrandedInstance> instances) {
@@ -103,13 +116,19 @@ record ChannelResource(PubSubInboxService service, PubSubEngineConfigurator plug
         runtime.unusableChannels().forEach((broken, why) -> channels.add(NotConsumed.of(broken, "UNUSABLE", why)));
         others.removeAll(runtime.restingChannels().keySet());
         others.forEach(channel -> channels.add(NotConsumed.of(channel, "NOT_CONSUMED", null)));
+        // The states are read before the count, so that a count is never older than its state says.
+        List<Check> checks = Stream.of(CheckStatus.Kind.values())
+                .map(runtime::checkStatus)
+                .map(Check::of)
+                .toList();
         return new Channels(
                 user,
                 runtime.isRelayRunning(),
                 channels,
                 runtime.pausedChannels(),
                 runtime.stuckDeliveries().stream().map(Stuck::of).toList(),
-                Stranded.of(runtime.instanceStatus()));
+                Stranded.of(runtime.instanceStatus()),
+                checks);
     }
 
     WebEndpointResponse<Object> pause(ChannelId channel, @Nullable String scope, String actor, String why) {

@@ -11,6 +11,8 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.StatementHook.Fault;
+import io.github.flowablepubsub.operations.CheckStatus.Kind;
 import io.github.flowablepubsub.operations.MessageDraft;
 import io.github.flowablepubsub.operations.RepairResult;
 import io.github.flowablepubsub.starter.fixtures.Promtool;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -291,13 +294,13 @@ class StallAlertsTest {
             case "A [job is due](#late-jobs), but does not finish" -> billingJob();
             case "Jobs keep failing" -> fail(billingJob());
             case "A job is out of retries" -> jobs.moveJobToDeadLetterJob(billingJob());
-            case "An instance [has no token](#instances-without-a-token)" -> {
+            case "An instance [has no token](#stranded-instances)" -> {
                 app.inbound("");
                 String instance = app.order(WAIT);
                 app.sql.update("delete from ACT_RU_EVENT_SUBSCR where PROC_INST_ID_ = ?", instance);
                 app.sql.update("delete from ACT_RU_EXECUTION where PARENT_ID_ = ?", instance);
             }
-            case "An instance [is stuck at a join](#instances-without-a-token)" -> {
+            case "An instance [is stuck at a join](#stranded-instances)" -> {
                 String join = "<parallelGateway id=\"join\"/><userTask id='skipped'/>" + Models.flow("skipped", "join");
                 String instance = app.order(WAIT, join);
                 receive("", "paid", "{'auftragId': '1'}");
@@ -328,6 +331,11 @@ class StallAlertsTest {
                 play(Reason.NO_MATCH);
             }
             case "The database is unavailable" -> closeDatabase();
+            case "A [periodic check](#periodic-checks) fails or hangs" -> {
+                app.breakChecks(Fault.TIMES_OUT, Set.of(Kind.FAILED_JOBS));
+                traffic = () ->
+                        Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1)); // the gauge has whole seconds
+            }
             case "No node runs" -> scraped = false;
             default -> throw new AssertionError("Add an incident for: " + row);
         }

@@ -6,6 +6,9 @@ import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.StatementHook;
+import io.github.flowablepubsub.lab.StatementHook.Fault;
+import io.github.flowablepubsub.operations.CheckStatus.Kind;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.server.SubscriptionOptions;
 import io.github.flowablepubsub.starter.fixtures.HealthView;
@@ -17,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Set;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.eventregistry.api.EventRepositoryService;
@@ -39,6 +43,7 @@ final class StallApp implements AutoCloseable {
     final JdbcTemplate sql;
     final PubSubRuntime runtime;
     final HealthView health;
+    final StatementHook statements = new StatementHook();
 
     /** The code that the service task {@link #BILL} runs. Tests replace the delegate to make billing fail or hang. */
     volatile JavaDelegate billing = execution -> {};
@@ -60,6 +65,13 @@ final class StallApp implements AutoCloseable {
         engine = context.getBean(ProcessEngine.class);
         sql = context.getBean(JdbcTemplate.class);
         runtime = context.getBean(PubSubEngineConfigurator.class).runtime();
+        // MyBatis reads its list of interceptors without a lock, so nothing may run meanwhile.
+        runtime.stop();
+        engine.getProcessEngineConfiguration()
+                .getSqlSessionFactory()
+                .getConfiguration()
+                .addInterceptor(statements);
+        runtime.start();
         health = new HealthView(context.getBean("flowablePubSubHealthIndicator"));
         events = context.getBean(EventRepositoryService.class);
         context.getBeanFactory().registerSingleton("billing", (JavaDelegate) execution -> billing.execute(execution));
@@ -149,12 +161,22 @@ final class StallApp implements AutoCloseable {
                 .get(0);
     }
 
+    /** Lets every statement of these periodic checks time out or hang, until the incident ends. */
+    void breakChecks(Fault fault, Set<Kind> checks) {
+        statements.begin(fault, sql -> checks.stream().anyMatch(check -> Thread.currentThread()
+                .getName()
+                .equals("pubsub-monitor-" + check.subject().replace(' ', '-'))));
+    }
+
+    Map<String, Double> scrape() {
+        return Trend.parse(context.getBean(PrometheusMeterRegistry.class).scrape());
+    }
+
     Trend observe(Runnable traffic) throws InterruptedException {
-        PrometheusMeterRegistry registry = context.getBean(PrometheusMeterRegistry.class);
-        Map<String, Double> first = Trend.parse(registry.scrape());
+        Map<String, Double> first = scrape();
         traffic.run();
         Thread.sleep(300); // lets the age gauges increase between the two scrapes
-        return new Trend(first, Trend.parse(registry.scrape()));
+        return new Trend(first, scrape());
     }
 
     /** Registers a clean-up action for the end of the incident. The actions run in reverse order of registration. */
@@ -163,6 +185,7 @@ final class StallApp implements AutoCloseable {
     }
 
     void endIncident() {
+        statements.end();
         billing = execution -> {};
         while (!cleanUp.isEmpty()) {
             await().ignoreExceptions()

@@ -7,6 +7,7 @@ import io.github.flowablepubsub.instances.PendingJobQuery.Found;
 import io.github.flowablepubsub.operations.InstanceStatus.JobBacklog;
 import io.github.flowablepubsub.operations.LateJobs;
 import io.github.flowablepubsub.operations.PendingJob;
+import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Instant;
@@ -18,34 +19,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Follows the pending jobs from one periodic check to the next, and logs each job once when it becomes late. */
-final class PendingJobMonitor {
+final class LateJobCheck implements Check<JobBacklog> {
     /** Applications may filter on this name. */
     private static final Logger log = LoggerFactory.getLogger("io.github.flowablepubsub.instances.PendingJobMonitor");
 
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
-    private final int maxLines;
-    private Set<String> reported = Set.of();
-    private volatile Map<String, Instant> knownSince = Map.of();
-
-    PendingJobMonitor(InboxTransactions transactions, ChannelRegistry channels, int maxLines) {
-        this.transactions = transactions;
-        this.channels = channels;
-        this.maxLines = maxLines;
-    }
 
     /**
-     * Returns since when each job of the last check has been due, by its correlation id. The job's row can't tell:
-     * Flowable resets the creation time whenever it moves a job to another table. Flowable 6.8.0 and 7.0.0 also do so
-     * whenever they unlock a job, so the job of a locked instance would never become late.
+     * Since when each job of the last run has been due, by its correlation id. The job's row can't tell: Flowable resets
+     * the creation time whenever it moves a job to another table. Flowable 6.8.0 and 7.0.0 also do so whenever they
+     * unlock a job, so the job of a locked instance would never become late.
      */
-    Map<String, Instant> knownSince() {
-        return knownSince;
+    private volatile Map<String, Instant> knownSince = Map.of();
+
+    LateJobCheck(InboxTransactions transactions, ChannelRegistry channels) {
+        this.transactions = transactions;
+        this.channels = channels;
     }
 
-    synchronized JobBacklog check() {
-        List<Found> pending = transactions.call(
-                session -> new PendingJobQuery(session, channels, knownSince).find(null, LateJobs.MAX_COUNTED));
+    /** Returns a query that knows how long the jobs of the last run have been due. */
+    PendingJobQuery query(InboxSession session) {
+        return new PendingJobQuery(session, channels, knownSince);
+    }
+
+    @Override
+    public Findings<JobBacklog> run(Set<String> reported) {
+        List<Found> pending = transactions.call(session -> query(session).find(null, LateJobs.MAX_COUNTED));
         knownSince = pending.stream()
                 .collect(Collectors.toMap(
                         each -> each.row().correlationId(), each -> each.job().since(), Comparators::min));
@@ -54,23 +54,24 @@ final class PendingJobMonitor {
                 .filter(each -> !reported.contains(each.row().correlationId()))
                 .map(Found::job)
                 .toList());
-        reported = late.stream().map(each -> each.row().correlationId()).collect(Collectors.toSet());
-        return pending.isEmpty()
-                ? JobBacklog.NONE
-                : new JobBacklog(pending.get(0).job(), pending.get(0).age(), late.size());
+        return new Findings<>(
+                pending.isEmpty()
+                        ? JobBacklog.NONE
+                        : new JobBacklog(pending.get(0).job(), pending.get(0).age(), late.size()),
+                late.stream().map(each -> each.row().correlationId()).collect(Collectors.toSet()));
     }
 
-    private void report(List<PendingJob> fresh) {
+    private static void report(List<PendingJob> fresh) {
         fresh.stream()
-                .limit(maxLines)
+                .limit(MAX_NAMED)
                 .forEach(job -> log.warn(
                         "Job late: instance {}{} has had a due job since {}. {}. Search for the instance in the console",
                         job.instance(),
                         job.activity() == null ? "" : " at activity " + Texts.printable(job.activity()),
                         job.since(),
                         lockText(job)));
-        if (fresh.size() > maxLines) {
-            log.warn("{} more jobs have become late; the console's overview counts them", fresh.size() - maxLines);
+        if (fresh.size() > MAX_NAMED) {
+            log.warn("{} more jobs have become late; the console's overview counts them", fresh.size() - MAX_NAMED);
         }
     }
 

@@ -19,51 +19,46 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Counts the stranded process instances, and logs a warning when it finds further ones. */
-final class StrandedMonitor {
+final class StrandedCheck implements Check<StrandedCheck.Result> {
     /** Applications may filter on this name. */
     private static final Logger log = LoggerFactory.getLogger("io.github.flowablepubsub.instances.TokenMonitor");
 
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
-    private final int maxIds;
-    private volatile Result last = new Result(List.of(), null);
 
-    /** The ids of all instances that a check has found, newest first, and what operators see of that check. */
-    record Result(List<String> ids, @Nullable TokenCheck check) {}
+    /** The number of stranded instances, and what operators see of the run that counted them. */
+    record Result(long count, @Nullable TokenCheck check) {
+        static final Result NONE = new Result(0, null);
+    }
 
-    StrandedMonitor(InboxTransactions transactions, ChannelRegistry channels, int maxIds) {
+    StrandedCheck(InboxTransactions transactions, ChannelRegistry channels) {
         this.transactions = transactions;
         this.channels = channels;
-        this.maxIds = maxIds;
     }
 
-    /** Returns the result of the last check. Never blocks. */
-    Result last() {
-        return last;
+    @Override
+    public Findings<Result> run(Set<String> reported) {
+        Instant now = transactions.call(session -> session.inbox().now().toInstant());
+        List<StrandedScope> scopes = transactions.call(session -> StrandedQuery.monitored(session, channels));
+        List<StrandedInstance> newest =
+                describe(scopes.stream().limit(MAX_NAMED).toList());
+        List<String> ids = Lists.transform(scopes, StrandedScope::instance);
+        report(
+                ids.size(),
+                ids.stream()
+                        .filter(id -> !reported.contains(id))
+                        .limit(MAX_NAMED)
+                        .toList());
+        return new Findings<>(new Result(ids.size(), new TokenCheck(now, newest)), Set.copyOf(ids));
     }
 
-    synchronized void check() {
-        Result found = find();
-        Set<String> known = Set.copyOf(last.ids());
-        List<String> fresh = found.ids().stream()
-                .filter(id -> !known.contains(id))
-                .limit(maxIds)
-                .toList();
+    private static void report(int count, List<String> fresh) {
         if (!fresh.isEmpty()) {
             log.warn(
                     "Instances without a token that can move: {}, including {}. The process or a sub-process has no branch left, or waits at a parallel join for a branch that will not arrive. The next steps and any caller are stuck. For the repair, see docs/troubleshooting.md#an-instance-is-stranded",
-                    found.ids().size(),
+                    count,
                     String.join(", ", fresh));
         }
-        last = found;
-    }
-
-    private Result find() {
-        Instant now = transactions.call(session -> session.inbox().now().toInstant());
-        List<StrandedScope> scopes = transactions.call(session -> StrandedQuery.monitored(session, channels));
-        return new Result(
-                scopes.stream().map(StrandedScope::instance).toList(),
-                new TokenCheck(now, describe(scopes.stream().limit(maxIds).toList())));
     }
 
     private List<StrandedInstance> describe(List<StrandedScope> scopes) {
