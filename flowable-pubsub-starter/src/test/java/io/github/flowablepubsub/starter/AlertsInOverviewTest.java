@@ -39,6 +39,7 @@ class AlertsInOverviewTest {
             new Shown("InstanceOverdue", "overdueProblems"),
             new Shown("InstanceWithoutToken", "strandedProblems"),
             new Shown("ModelErrors", "findingProblems"),
+            new Shown("CheckFailing", "showStaleChecks"),
             new Shown("ConsumerDown", "showNotices"),
             new Shown("ChannelPaused", "showNotices"),
             new Shown("ConsumerPaused", "showChannels"));

@@ -47,6 +47,14 @@ export function errorText(error) {
 }
 
 /**
+ * Returns whether drawing the view again would disturb its reader.
+ * @param {HTMLElement} view
+ */
+export function isInUse(view) {
+  return Boolean(view.querySelector(":focus-visible, [aria-expanded=true]") || document.querySelector("dialog"));
+}
+
+/**
  * Reloads periodically, while the view is visible and nobody is using it.
  * @param {HTMLElement} view
  * @param {() => Promise<unknown>} load
@@ -57,8 +65,7 @@ export function refresh(view, load, delay = REFRESH_MILLIS) {
     if (!view.isConnected) {
       return;
     }
-    const inUse = view.querySelector(":focus-visible, [aria-expanded=true]") || document.querySelector("dialog");
-    if (!document.hidden && !inUse) {
+    if (!document.hidden && !isInUse(view)) {
       const note = el("p", { class: "loading", role: "status" }, "Still loading. What you see may be out of date.");
       const slow = setTimeout(() => view.prepend(note), SLOW_MILLIS);
       await load();

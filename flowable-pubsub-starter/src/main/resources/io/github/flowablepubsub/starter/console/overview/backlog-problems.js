@@ -58,7 +58,7 @@ function showStuck({ row, correlationKey = "no key", seconds }) {
 /**
  * One problem for each channel with a backlog. Failing messages and this node's stuck deliveries have their own rows.
  * @param {Group[]} groups
- * @param {Channels} node
+ * @param {Pick<Channels, "pauses" | "stuckDeliveries">} node
  * @returns {Problem[]}
  */
 export function backlogProblems(groups, { pauses, stuckDeliveries }) {

@@ -79,13 +79,10 @@ function showStranded({ count: total, instances }) {
  * @param {Channels} node
  */
 export function showStrandedAge({ stranded }) {
-  return el(
-    "p",
-    { class: "quiet counted" },
-    stranded
-      ? `Stranded instances were counted ${ago(stranded.countedAt)}.`
-      : "This node has not counted the stranded instances yet.",
-  );
+  const text = stranded
+    ? stranded.count > 0 && `Stranded instances were counted ${ago(stranded.countedAt)}.`
+    : "This node has not counted the stranded instances yet.";
+  return text && el("p", { class: "quiet counted" }, text);
 }
 
 /**

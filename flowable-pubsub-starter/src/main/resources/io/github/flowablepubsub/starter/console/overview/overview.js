@@ -5,7 +5,7 @@ import { get } from "../api/requests.js";
 import { byId, el, nodes } from "../components/dom.js";
 import { countUnsent } from "../components/job-cards.js";
 import { jobProblems, showJobLimits } from "../components/job-groups.js";
-import { fill, refresh, section } from "../components/loading.js";
+import { fill, isInUse, refresh, section } from "../components/loading.js";
 import { showNotices } from "../components/notices.js";
 import { showProblems } from "../components/problem-table.js";
 import { showNotCounted } from "../components/wait-table.js";
@@ -15,37 +15,29 @@ import { count } from "../text/phrases.js";
 import { backlogProblems, stuckProblems } from "./backlog-problems.js";
 import { showChannels, showOutbound } from "./channels.js";
 import { showDay } from "./chart.js";
+import { countStranded, showStaleChecks } from "./checks.js";
 import { overdueProblems, showStrandedAge, strandedProblems, suspendedProblems } from "./instance-problems.js";
 import { lateJobProblems, sendProblems, showLateJobLimits } from "./job-problems.js";
 import { messageProblems } from "./message-problems.js";
 import { findingProblems, showHints } from "./model-findings.js";
+import { loadParts, showMissing } from "./parts.js";
 
-/** @typedef {Awaited<ReturnType<typeof loadState>>} State */
-
-async function loadState() {
-  /** @type {[Groups, MessageFailures, FailedJobs, LateJobs, Sends, Waits, Suspended, Findings, Channels]} */
-  const [messages, failures, jobs, late, sends, overdue, suspended, modelCheck, node] = await Promise.all([
-    get("/groups"),
-    get("/messages/failed"),
-    get("/jobs/failed?limit=20"),
-    get("/jobs/late?limit=20"),
-    get("/sends/unsent?limit=50"),
-    get("/instances/overdue?limit=200"),
-    get("/instances/suspended?limit=10"),
-    get("/findings"),
-    get("/channels"),
-  ]);
-  return { messages, failures, jobs, late, sends, overdue, suspended, modelCheck, node };
-}
+/** @typedef {import("./parts.js").State} State */
 
 /** @param {HTMLElement} view */
 export default function overviewView(view) {
   const chart = section("chart");
-  const load = async () => {
-    await fill(view, loadState(), (state) => {
+  /** @param {State} state */
+  const draw = (state) => {
+    if (state.node) {
       byId("notices").replaceChildren(...nodes(showNotices(state.node, actionButton)));
-      return showOverview(state, chart);
-    });
+    }
+    return showOverview(state, chart);
+  };
+  /** @param {() => State} state */
+  const drawAgain = (state) => view.isConnected && !isInUse(view) && fill(view, Promise.resolve().then(state), draw);
+  const load = async () => {
+    await fill(view, loadParts(drawAgain), draw);
     return chart.isConnected && fill(chart, get("/day"), showDay);
   };
   refresh(view, load);
@@ -57,97 +49,113 @@ export default function overviewView(view) {
  * @param {HTMLElement} chart
  */
 function showOverview(state, chart) {
+  const { node, sends, modelCheck } = state;
   /** @type {(name: string, content: Content) => Content} */
   const part = (name, content) => el("section", { class: name }, content);
   return [
+    part("gaps", [showMissing(state), node && showStaleChecks(node)]),
     part("counts", showCounts(state)),
     el(
       "div",
       { class: "columns" },
-      el("div", {}, part("incident", showIncident(state)), part("hints", showHints(state.modelCheck))),
+      el("div", {}, part("incident", showIncident(state)), part("hints", modelCheck && showHints(modelCheck))),
       el(
         "div",
         { class: "side" },
-        chart,
-        part("channels", showChannels(state.node)),
-        part("channels", showOutbound(state.sends)),
+        hasDatabasePart(state) && chart,
+        part("channels", node && showChannels(node)),
+        part("channels", sends && showOutbound(sends)),
       ),
     ),
   ];
 }
 
+/**
+ * If no part that needs the database has arrived, the chart would only repeat their failure.
+ * @param {State} state
+ */
+function hasDatabasePart({ messages, failures, jobs, late, sends, overdue, suspended }) {
+  return [messages, failures, jobs, late, sends, overdue, suspended].some(Boolean);
+}
+
 /** @param {State} state */
-function showCounts({ messages: { groups }, jobs, sends, overdue, suspended, node: { stranded } }) {
-  const newest = stranded?.instances.at(0);
-  const failing = groups.filter(isFailing);
+function showCounts({ messages, jobs, sends, overdue, suspended, node }) {
+  const newest = node?.stranded?.instances.at(0);
+  const failing = messages?.groups.filter(isFailing) ?? [];
   const reasons = new Set(failing.map(({ reason }) => reason));
-  /** @type {(label: string, number: number, href: string | false, needsOperator?: boolean) => Content} */
-  const tile = (label, number, href, needsOperator = number > 0) =>
-    el(
-      "li",
-      {},
-      el("a", { ...(href && { href }), class: needsOperator && "needed" }, el("b", {}, count(number)), " ", label),
-    );
+  /** @param {string} wanted */
+  const inState = (wanted) => messages && countMessages(messages.groups.filter(({ state }) => state === wanted));
+  /** @type {(label: string, number: number | undefined, href: string | false, needsOperator?: boolean) => Content} */
+  const tile = (label, number, href, needsOperator = Boolean(number)) => {
+    const figure =
+      number === undefined ? el("b", { role: "img", "aria-label": "Unknown" }, "?") : el("b", {}, count(number));
+    return el("li", {}, el("a", { ...(href && { href }), class: needsOperator && "needed" }, figure, " ", label));
+  };
   return el(
     "ul",
     { "aria-label": "Counts" },
-    tile("Parked", countMessages(groups.filter(({ state }) => state === "PARKED")), "#/messages?state=PARKED"),
+    tile("Parked", inState("PARKED"), "#/messages?state=PARKED"),
     // The list can filter by only one reason.
     tile(
       "Failing",
-      countMessages(failing),
+      messages && countMessages(failing),
       reasons.size <= 1 && address("/messages", { state: "OPEN", reason: failing[0]?.reason ?? "PROCESS_FAILED" }),
     ),
-    tile("Failed jobs", jobs.counts.failing + jobs.counts.deadLettered, "#/jobs"),
+    tile("Failed jobs", jobs && jobs.counts.failing + jobs.counts.deadLettered, "#/jobs"),
     tile(
       "Unsent",
-      countUnsent(sends),
+      sends && countUnsent(sends),
       "#/sends",
-      sends.channels.some(({ failing, deadLettered }) => failing + deadLettered > 0),
+      sends?.channels.some(({ failing, deadLettered }) => failing + deadLettered > 0),
     ),
-    tile("Overdue", overdue.instanceCount, "#/waiting?status=overdue"),
-    tile("Stranded", stranded?.count ?? 0, newest ? orderLink(newest.id).href : false),
-    tile("Suspended", suspended.count, "#/suspended"),
-    tile(
-      "Waiting messages",
-      countMessages(groups.filter(({ state }) => state === "WAITING")),
-      "#/messages?state=WAITING",
-      false,
-    ),
+    tile("Overdue", overdue?.instanceCount, "#/waiting?status=overdue"),
+    tile("Stranded", node && countStranded(node), newest ? orderLink(newest.id).href : false),
+    tile("Suspended", suspended?.count, "#/suspended"),
+    tile("Waiting messages", inState("WAITING"), "#/messages?state=WAITING", false),
   );
 }
 
 /** @param {State} state */
-function showIncident({ messages, failures, jobs, late, sends, overdue, suspended, modelCheck, node }) {
+function showIncident(state) {
+  const { messages, failures, jobs, late, sends, overdue, suspended, modelCheck, node } = state;
+  const groups = messages?.groups ?? [];
   const problems = [
-    ...messageProblems(messages.groups, failures),
-    ...stuckProblems(node),
-    ...backlogProblems(messages.groups, node),
-    ...jobProblems(jobs, actionButton, retryJobGroup),
-    ...lateJobProblems(late),
-    ...sendProblems(sends),
-    ...overdueProblems(overdue),
-    ...strandedProblems(node),
-    ...suspendedProblems(suspended),
-    ...findingProblems(modelCheck),
-  ];
-  const calm =
-    overdue.notCounted.length > 0
-      ? "Nothing is parked, failing or suspended."
-      : "Nothing is parked, failing, overdue or suspended.";
+    // Without their causes, the failed messages are shown in whole groups.
+    messageProblems(groups, failures ?? { groups: [], complete: false }),
+    node && stuckProblems(node),
+    backlogProblems(groups, node ?? { pauses: [], stuckDeliveries: [] }),
+    jobs && jobProblems(jobs, actionButton, retryJobGroup),
+    late && lateJobProblems(late),
+    sends && sendProblems(sends),
+    overdue && overdueProblems(overdue),
+    node && strandedProblems(node),
+    suspended && suspendedProblems(suspended),
+    modelCheck && findingProblems(modelCheck),
+  ].flatMap((some) => some ?? []);
   return [
     el("h2", {}, "Problems"),
-    problems.length > 0 ? showProblems(problems) : el("p", { class: "diagnosis" }, calm),
-    showNotCounted(overdue),
-    showStrandedAge(node),
-    showJobLimits(jobs),
-    showLateJobLimits(late),
-    !failures.complete &&
+    problems.length > 0 ? showProblems(problems) : el("p", { class: "diagnosis" }, calmText(state)),
+    overdue && showNotCounted(overdue),
+    node && showStrandedAge(node),
+    jobs && showJobLimits(jobs),
+    late && showLateJobLimits(late),
+    failures?.complete === false &&
       el(
         "p",
         { class: "quiet" },
         "Only the oldest 5,000 failed messages are grouped by cause. The rows without a cause count all of them.",
       ),
-    !messages.complete && el("p", { class: "quiet" }, "Messages are counted up to 100,000 per channel and state."),
+    messages?.complete === false &&
+      el("p", { class: "quiet" }, "Messages are counted up to 100,000 per channel and state."),
   ];
+}
+
+/** @param {State} state */
+function calmText({ missing, overdue }) {
+  if (missing.length > 0) {
+    return "The parts that were loaded show no problem. The others may have one.";
+  }
+  return overdue?.notCounted.length
+    ? "Nothing is parked, failing or suspended."
+    : "Nothing is parked, failing, overdue or suspended.";
 }
