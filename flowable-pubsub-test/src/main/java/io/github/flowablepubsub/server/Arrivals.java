@@ -92,10 +92,8 @@ final class Arrivals {
      * one of its lanes arrive with it, because the plugin delivers them first.
      */
     RunMessage arrive(Step step) {
-        RunMessage message = pending.stream()
-                .filter(candidate -> candidate.key.equals(step.id()))
-                .findFirst()
-                .orElseThrow();
+        collectSent(); // the job that this message overtakes may have sent one
+        RunMessage message = messageOf(step);
         if (message.id == null) {
             PubsubMessage content = message.publication.content();
             message.id = stage.server.publish(
@@ -107,6 +105,20 @@ final class Arrivals {
         }
         admit(message);
         return message;
+    }
+
+    /** Returns whether a message that has not arrived yet may find a receiver now. */
+    boolean mayHaveReceiver(Step step) {
+        Scenario.Publication message = messageOf(step).publication;
+        return sources.getOrDefault(message.topic(), List.of()).stream()
+                .anyMatch(source -> stage.plugin.mayHaveReceiver(source, message.content()));
+    }
+
+    private RunMessage messageOf(Step step) {
+        return pending.stream()
+                .filter(message -> message.key.equals(step.id()))
+                .findFirst()
+                .orElseThrow();
     }
 
     private void admit(RunMessage message) {

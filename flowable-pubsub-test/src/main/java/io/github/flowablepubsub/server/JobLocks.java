@@ -26,22 +26,31 @@ final class JobLocks {
     /** How long a delivery may take until it counts as blocked, if the database has reported no lock. */
     private static final Duration UNLESS_REPORTED = Duration.ofSeconds(5);
 
-    /** The same for a database that is not asked, where every lock takes this long. */
+    /** How long a delivery may take on a database that is not asked for its locks. */
     private static final Duration UNASKED = Duration.ofSeconds(1);
+
+    /** How the wait for a delivery has ended. */
+    enum Result {
+        DELIVERED,
+        BLOCKED,
+        TIMED_OUT
+    }
 
     private JobLocks() {}
 
-    /** Waits for the delivery on the job's thread. Returns false if the delivery can't end before the job does. */
-    static boolean awaitUnlessBlocked(Future<?> delivery, CommandContext job) {
+    /** Waits for the delivery on the job's thread. */
+    static Result awaitUnlessBlocked(Future<?> delivery, CommandContext job) {
         String query = BLOCKED.get(
                 CommandContextUtil.getProcessEngineConfiguration(job).getDatabaseType());
         long end = System.nanoTime() + (query == null ? UNASKED : UNLESS_REPORTED).toNanos();
         while (!endsSoon(delivery)) {
-            if (System.nanoTime() - end > 0 || (query != null && findsRow(query, job))) {
-                return false;
+            if (query != null && findsRow(query, job)) {
+                return Result.BLOCKED;
+            } else if (System.nanoTime() - end > 0) {
+                return Result.TIMED_OUT;
             }
         }
-        return true;
+        return Result.DELIVERED;
     }
 
     private static boolean endsSoon(Future<?> delivery) {

@@ -18,7 +18,7 @@ final class JobSteps {
         @Nullable
         Future<List<String>> delivery;
 
-        boolean overtook;
+        JobLocks.Result result = JobLocks.Result.DELIVERED;
 
         Overlap(Move.Overtaking overtaking) {
             this.overtaking = overtaking;
@@ -26,7 +26,7 @@ final class JobSteps {
 
         void begin(CommandContext job) {
             delivery = stage.deliveryThread.submit(() -> deliveries.arrive(overtaking.message()));
-            overtook = JobLocks.awaitUnlessBlocked(delivery, job);
+            result = JobLocks.awaitUnlessBlocked(delivery, job);
         }
     }
 
@@ -72,12 +72,14 @@ final class JobSteps {
     }
 
     private static String moment(Overlap overlap) {
-        if (!overlap.overtook) {
-            return "The next message seems to need a lock of the job, so the job goes on while it is delivered:";
-        }
-        return overlap.overtaking.moment() == Move.Moment.AFTER_STEP
-                ? "After its step, a message overtakes it:"
-                : "Just before it saves its changes, a message overtakes it:";
+        return switch (overlap.result) {
+            case BLOCKED -> "The next message needs a lock that the job holds, so it waits for the job:";
+            case TIMED_OUT -> "The next message takes too long to overtake it, so the job goes on meanwhile:";
+            case DELIVERED ->
+                overlap.overtaking.moment() == Move.Moment.AFTER_STEP
+                        ? "After its step, a message overtakes it:"
+                        : "Just before it saves its changes, a message overtakes it:";
+        };
     }
 
     /** Any failure counts as a lost race here. If it has another cause, it recurs when the job runs alone. */

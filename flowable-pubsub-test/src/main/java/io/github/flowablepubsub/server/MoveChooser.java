@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.server;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Decides the sequence of the steps in each run. */
 interface MoveChooser {
@@ -10,8 +11,9 @@ interface MoveChooser {
      *
      * @param possible the steps that can happen now; not empty, and in the same sequence whenever the run is repeated
      * @param situation is equal in runs that have reached the same point, even in different sequences
+     * @param hasReceiver tests whether a message may find a receiver now. It queries the database
      */
-    Move choose(List<Step> possible, String situation);
+    Move choose(List<Step> possible, String situation, Predicate<Step> hasReceiver);
 
     /** Ends a run. The next call of {@link #choose} belongs to a new one. */
     void runEnded();

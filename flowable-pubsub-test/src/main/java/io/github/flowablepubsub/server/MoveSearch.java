@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.server;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The search also remembers which move has led from which situation to which. It passes over a move if all that can
  * follow it has been tried. Once everything has been tried, it starts afresh, because a situation does not show the
  * variables, which can depend on the sequence.
+ *
+ * <p>A <em>race</em> is an overlap whose message has a receiver. Only races can show a job's stale reads, and chance
+ * alone would leave many out. So a race that has rarely been played is taken as soon as it is possible.
  */
 final class MoveSearch implements MoveChooser {
 
@@ -28,6 +34,7 @@ final class MoveSearch implements MoveChooser {
     private static final class Situation {
         final int moves;
         final Map<String, Situation> tried = new HashMap<>();
+        final Map<Step, Boolean> hasReceiver = new HashMap<>();
 
         Situation(int moves) {
             this.moves = moves;
@@ -38,6 +45,9 @@ final class MoveSearch implements MoveChooser {
 
     private record Candidate(Move move, double priority, double tieBreak) {}
 
+    /** A race goes before the priorities until it has been played once in this many runs. */
+    private static final int RUNS_PER_RACE = 20;
+
     private static final Comparator<Candidate> BEST_FIRST = Comparator.comparingDouble(Candidate::priority)
             .thenComparingDouble(Candidate::tieBreak)
             .reversed();
@@ -46,6 +56,11 @@ final class MoveSearch implements MoveChooser {
     private final SplittableRandom random;
     private final Map<String, Situation> situations = new HashMap<>();
     private final Map<String, Double> priorities = new HashMap<>();
+
+    /** How often each race has been played, in any situation. */
+    private final Multiset<String> races = HashMultiset.create();
+
+    private int runs;
     private @Nullable Situation start;
     private @Nullable Taken last;
 
@@ -54,22 +69,35 @@ final class MoveSearch implements MoveChooser {
     }
 
     @Override
-    public Move choose(List<Step> possible, String situation) {
+    public Move choose(List<Step> possible, String situation, Predicate<Step> hasReceiver) {
         List<Move> moves = byPriority(possible);
         Situation here = situations.computeIfAbsent(situation, unused -> new Situation(moves.size()));
         arriveAt(here);
+        Predicate<Move> isRace = move -> move.overtaking() != null
+                && here.hasReceiver.computeIfAbsent(move.overtaking().message(), hasReceiver::test);
         Move chosen = moves.stream()
-                .filter(move -> leadsToUntried(here.tried.get(move.key())))
+                .filter(move -> !here.tried.containsKey(move.key()) && isRare(move) && isRace.test(move))
                 .findFirst()
+                .or(() -> moves.stream()
+                        .filter(move -> leadsToUntried(here.tried.get(move.key())))
+                        .findFirst())
                 .orElse(moves.get(0));
+        if (isRace.test(chosen)) {
+            races.add(chosen.key());
+        }
         last = new Taken(here, chosen.key());
         return chosen;
+    }
+
+    private boolean isRare(Move race) {
+        return races.count(race.key()) <= runs / RUNS_PER_RACE;
     }
 
     @Override
     public void runEnded() {
         arriveAt(end);
         last = null;
+        runs++;
         priorities.clear();
         if (!leadsToUntried(start)) {
             situations.clear();

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.server;
 
+import com.google.pubsub.v1.PubsubMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +80,19 @@ final class PluginInternals {
     private Stream<PluginObject> consumersOf(Source source) {
         return runtime.call("consumers").elements().stream()
                 .filter(consumer -> consumer.call("subscription").text().equals(source.subscription()));
+    }
+
+    /** Previews a message. The preview calls no look-up, so a look-up's message may always have a receiver. */
+    boolean mayHaveReceiver(Source source, PubsubMessage message) {
+        PluginObject channel = runtime.create("inbox.ChannelId", source.channel(), source.tenant());
+        return runtime
+                .call("inbox")
+                .call("preview", channel, message.getData().toByteArray(), message.getAttributesMap())
+                .call("events")
+                .elements()
+                .stream()
+                .anyMatch(event -> event.call("byLookup").as(Boolean.class)
+                        || !event.call("receivers").elements().isEmpty());
     }
 
     /** Reads the receivers from a row's column {@code TRIGGERED_}. */

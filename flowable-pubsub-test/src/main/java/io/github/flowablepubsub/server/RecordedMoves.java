@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Repeats the run of a failure report. It takes the first recorded move that is possible, so that the run can also be
@@ -25,7 +26,7 @@ final class RecordedMoves implements MoveChooser {
     }
 
     @Override
-    public Move choose(List<Step> possible, String situation) {
+    public Move choose(List<Step> possible, String situation, Predicate<Step> hasReceiver) {
         for (Iterator<String> words = remaining.iterator(); words.hasNext(); ) {
             Optional<Move> move = parse(words.next(), possible);
             if (move.isPresent()) {

@@ -37,7 +37,7 @@ record RunChecks(Stage stage, Scenario scenario, Deliveries deliveries, ModelNam
                 .min(Comparator.naturalOrder())
                 .map(element -> new Problem(
                         "The job of " + element + " was cancelled, although it had work to do.",
-                        "Flowable deletes a job when its activity is interrupted, so the step may never run. Attach"
+                        "Flowable deletes a job when its activity is interrupted, so the step may never run.\nAttach"
                                 + " cancellations and timers to the waits, not to or around asynchronous steps and"
                                 + " send tasks."));
     }
@@ -101,8 +101,8 @@ record RunChecks(Stage stage, Scenario scenario, Deliveries deliveries, ModelNam
     private Problem stranded(String instance) {
         return new Problem(
                 "An instance of " + names.ofProcess(instance) + " is stranded: it has no token that can move.",
-                "Either a parallel join waits for a branch that has ended elsewhere, or a message and a job have ended"
-                        + " the last two branches at once. For the latter, end each branch in an asynchronous step.");
+                "Either a parallel join waits for a branch that has ended elsewhere,\nor a message and a job have ended"
+                        + " the last two branches at once.\nFor the latter, end each branch in an asynchronous step.");
     }
 
     private Optional<Problem> forbiddenWait(List<String> running) {
@@ -118,7 +118,7 @@ record RunChecks(Stage stage, Scenario scenario, Deliveries deliveries, ModelNam
                         instance,
                         " It waits at " + waits + ".",
                         "If it may wait there, add .allowWaiting(\"" + String.join("\", \"", forbidden)
-                                + "\"). A user task completes, and a timer fires, only if the test lists it."));
+                                + "\").\nA user task completes, and a timer fires, only if the test lists it."));
             }
         }
         return running.stream().allMatch(instance -> waitsOf(instance).isEmpty())

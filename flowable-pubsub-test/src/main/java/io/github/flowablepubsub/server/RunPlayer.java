@@ -89,7 +89,7 @@ final class RunPlayer {
                         "The model may have an endless loop. If it needs more steps, raise maxSteps."));
             } else {
                 retries = 0;
-                Move move = chooser.choose(possible, situation(possible));
+                Move move = chooser.choose(possible, situation(possible), arrivals::mayHaveReceiver);
                 moves.add(move.key());
                 failure = take(move, sentences);
             }
