@@ -3,7 +3,6 @@ package io.github.flowablepubsub.lab;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -63,7 +62,7 @@ public final class Manual {
 
     public static String read(String page) {
         try {
-            return Files.readString(Path.of("..", page));
+            return Files.readString(Repository.ROOT.resolve(page));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

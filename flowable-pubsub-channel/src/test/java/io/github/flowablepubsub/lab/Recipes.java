@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Reads the files under {@code docs/recipes}, and derives variants of their models. Each recipe has a folder. */
 public final class Recipes {
-    private static final Path ROOT = Path.of("..", "docs", "recipes");
+    private static final Path ROOT = Repository.ROOT.resolve("docs/recipes");
 
     private Recipes() {}
 

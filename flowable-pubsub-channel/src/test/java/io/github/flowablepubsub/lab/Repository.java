@@ -11,7 +11,10 @@ import java.util.stream.Stream;
 /** The project's own files. Build output is left out: it can hold the sources of an earlier release. */
 public final class Repository {
 
-    public static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    /** Tests run in their module's directory, and benchmarks may run in the root. */
+    public static final Path ROOT = Path.of(Files.isDirectory(Path.of("flowable-pubsub-channel")) ? "" : "..")
+            .toAbsolutePath()
+            .normalize();
 
     private static final Set<String> GENERATED = Set.of("target", "node_modules", ".temp", ".git");
 

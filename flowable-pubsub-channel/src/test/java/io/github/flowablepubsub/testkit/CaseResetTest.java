@@ -1,8 +1,10 @@
 package io.github.flowablepubsub.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.flowablepubsub.lab.CaseLab;
+import io.github.flowablepubsub.server.Interleavings;
 import io.github.flowablepubsub.server.TestInbox;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,25 @@ class CaseResetTest {
             new TestInbox(lab.server, lab.pool).resetWithInstances();
 
             assertThat(lab.jobs().getTableCounts()).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void theInterleavingsRefuseACase() {
+        try (CaseLab lab = new CaseLab(Map.of())) {
+            lab.deployCase(
+                    """
+                    <definitions xmlns="http://www.omg.org/spec/CMMN/20151109/MODEL" targetNamespace="shop">
+                      <case id="claim"><casePlanModel id="plan">
+                        <planItem id="workItem" definitionRef="work"/><humanTask id="work"/>
+                      </casePlanModel></case>
+                    </definitions>""");
+            Interleavings test = new TestInbox(lab.server, lab.pool)
+                    .interleavings()
+                    .action("start", () -> lab.startCase("claim", "1"))
+                    .allowWaiting();
+
+            assertThatThrownBy(test::check).hasMessageContaining("can't play cases");
         }
     }
 }

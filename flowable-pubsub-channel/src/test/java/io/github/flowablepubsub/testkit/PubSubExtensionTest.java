@@ -11,7 +11,9 @@ import io.github.flowablepubsub.server.PubSubExtension;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.server.TestInbox;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.impl.cfg.StandaloneInMemProcessEngineConfiguration;
 import org.junit.jupiter.api.AfterAll;
@@ -64,6 +66,25 @@ class PubSubExtensionTest {
 
         pubSub.inbox().awaitState(publish(), "WAITING");
         publish(); // leaves a message in transit when the test ends
+    }
+
+    @Test
+    void theInterleavingsPlayAPlainEngineAndLeaveItsExecutorOff() {
+        pubSub.inbox().resetWithInstances();
+        Set<String> firstSteps = new HashSet<>();
+
+        pubSub.inbox()
+                .interleavings()
+                .action("start", () -> engine.getRuntimeService()
+                        .startProcessInstanceByKey("order-fulfilment", Map.of("auftragId", "4711")))
+                .message("orders", Models.completion("4711", 1))
+                .userTask("invoice")
+                .runs(2)
+                .check(run -> firstSteps.add(run.steps().get(0)));
+
+        assertThat(firstSteps).hasSize(2);
+        assertThat(engine.getProcessEngineConfiguration().getAsyncExecutor().isActive())
+                .isFalse();
     }
 
     @Test

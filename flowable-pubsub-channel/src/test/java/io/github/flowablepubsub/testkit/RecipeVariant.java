@@ -41,8 +41,7 @@ public enum RecipeVariant {
     SHARED_KEY(
             Play.WHOLE_SHIPMENT,
             model -> Recipes.changed(model, "<dataObject id=\"parcelKey\"[^>]*>", ""),
-            "Your check has failed.",
-            "[bookings]"),
+            "A message parcelDelivered is parked as AMBIGUOUS."),
     ELEMENT_VARIABLE(
             Play.WHOLE_SHIPMENT,
             model -> replaced(

@@ -60,11 +60,7 @@ public final class VariantLab implements AutoCloseable {
 
     /** Lists the recipe's messages. */
     public Interleavings interleavings() {
-        Interleavings test = new TestInbox(
-                        lab.server,
-                        lab.node.engine.getProcessEngineConfiguration().getDataSource())
-                .interleavings()
-                .beforeEach(billing::clear);
+        Interleavings test = empty();
         if (topic.equals("shipments")) {
             add(test, "orderShipped", "{'shipmentId': 'S', 'parcelIds': ['A', 'B', 'C']}");
             add(test, "parcelDelivered", "{'parcelId': 'A', 'amount': 10}");
@@ -88,6 +84,21 @@ public final class VariantLab implements AutoCloseable {
         Method method = Interleavings.class.getDeclaredMethod("untilFirstFailure");
         method.setAccessible(true);
         return (Interleavings) method.invoke(interleavings());
+    }
+
+    /** Lists the messages of the example in {@code docs/interleavings.md}. */
+    Interleavings ofTheManual() {
+        Interleavings test = add(empty(), "orderShipped", "{'shipmentId': 'S-1', 'parcelIds': ['P-1', 'P-2']}");
+        add(test, "parcelDelivered", "{'parcelId': 'P-1', 'amount': 30}");
+        return add(test, "shipmentCancelled", "{'shipmentId': 'S-1'}");
+    }
+
+    private Interleavings empty() {
+        return new TestInbox(
+                        lab.server,
+                        lab.node.engine.getProcessEngineConfiguration().getDataSource())
+                .interleavings()
+                .beforeEach(billing::clear);
     }
 
     private Interleavings add(Interleavings test, String event, String body) {
