@@ -2,6 +2,7 @@ package io.github.flowablepubsub.manual;
 
 import static io.github.flowablepubsub.manual.Tutorial.PROCESS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.lab.InboxTable;
@@ -9,8 +10,10 @@ import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.modelcheck.ModelCheckMode;
 import io.github.flowablepubsub.modelcheck.Shop;
+import io.github.flowablepubsub.server.Interleavings;
 import io.github.flowablepubsub.server.ModelAssertions;
 import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.server.TestInbox;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.IOException;
@@ -32,7 +35,7 @@ class TutorialTest {
 
     @Test
     void theStepsLeadToTheFinishedProject() throws IOException {
-        Tutorial tutorial = Tutorial.after(7);
+        Tutorial tutorial = Tutorial.after(8);
         Map<String, String> finished = Tutorial.project("tutorial");
         // In step 4, the reader replaces their BPMN file with the finished project's. The two files may differ only in
         // diagram layout.
@@ -69,6 +72,37 @@ class TutorialTest {
             String mistake = tutorial.files.get(PROCESS).replaceFirst("(orderCancelled.*)\n.*Correlation.*", "$1");
             shop.node.deployEvents(tutorial.eventRegistry()).deployProcess(mistake);
             assertThat(shop.found()).containsExactly("MISSING_CORRELATION:cancellation");
+        }
+    }
+
+    @Tag("extended")
+    @Test
+    void theMistakeOfStep8GivesTheDocumentedReport() throws IOException {
+        Tutorial tutorial = Tutorial.after(8);
+        String mistake = tutorial.files
+                .get(PROCESS)
+                .replace("attachedToRef=\"waitForCompletion", "attachedToRef=\"createInvoice");
+        try (PubSubServer server = PubSubServer.start();
+                Node node = Node.start(TestDatabase.H2.create(), Node.settings(server.endpoint()))) {
+            server.createTopic("orders");
+            server.createTopic("invoice-requests");
+            server.createSubscription("orders-sub", "orders");
+            node.deployEvents(tutorial.eventRegistry()).deployProcess(mistake);
+            ModelAssertions.assertNoFindings(node.engine);
+            String order = "{\"orderId\": \"1\"}";
+            String invoice = "{\"orderId\": \"1\", \"invoiceNumber\": \"INV-1\"}";
+            Interleavings test = new TestInbox(
+                            server, node.engine.getProcessEngineConfiguration().getDataSource())
+                    .interleavings()
+                    .message("orders", order, Map.of("type", "orderPlaced"))
+                    .message("orders", order, Map.of("type", "orderCompleted"))
+                    .message("orders", order, Map.of("type", "orderCancelled"))
+                    .message("orders", invoice, Map.of("type", "invoiceCreated"))
+                    .userTask("archiveOrder");
+
+            assertThatThrownBy(test::check)
+                    .message()
+                    .isEqualToIgnoringWhitespace(Manual.block("docs/tutorial.md", "text: report"));
         }
     }
 
