@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Recipes;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -26,12 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that a user can copy the folders of {@code docs/recipes}, each alone or all together. */
+/** Checks that a user can copy the folders of {@code docs/recipes}, and their tests. */
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RecipeFilesTest {
     private static final String PAYMENTS = "payments.channel";
     private static final List<String> EXTEND_PAYMENTS = List.of("event-gateway", "cancel-parallel-branches");
+    private static final String TEST_PACKAGE = "io.github.flowablepubsub.starter.recipes";
+    private static final Pattern TEST_LINK = Pattern.compile("/(\\w+InterleavingsTest\\.java)\\)");
     private static final Pattern BILLING_CALL = Pattern.compile("billing\\.(\\w+)\\((.*)\\)");
 
     private final Lab lab = Lab.start(
@@ -111,6 +118,28 @@ class RecipeFilesTest {
                     .extracting(method -> method.getName() + "/" + method.getParameterCount())
                     .hasSameElementsAs(calls);
         }
+    }
+
+    @Test
+    void eachPageLinksToATestThatCompilesInAUsersApp(@TempDir Path app) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-d", app.toString()));
+        String base = Manual.block("docs/recipes.md", "java: AllRecipes");
+        arguments.add(Files.writeString(app.resolve("AllRecipes.java"), base).toString());
+        arguments.add(copyToApp("FakeBilling.java", app));
+        for (String folder : Recipes.folders()) {
+            Matcher link = TEST_LINK.matcher(Recipes.read(folder + ".md"));
+            assertThat(link.find()).as("%s.md links to its test", folder).isTrue();
+            arguments.add(copyToApp(link.group(1), app));
+        }
+
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
+                .isZero();
+    }
+
+    private static String copyToApp(String file, Path app) throws IOException {
+        String source = Files.readString(Path.of("src/test/java", TEST_PACKAGE.replace('.', '/'), file));
+        return Files.writeString(app.resolve(file), source.replace(TEST_PACKAGE, "com.example.orders"))
+                .toString();
     }
 
     private static Stream<String> allModels() {

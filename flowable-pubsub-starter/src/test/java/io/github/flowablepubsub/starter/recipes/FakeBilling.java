@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.starter.recipes;
 
+import com.jayway.jsonpath.JsonPath;
+import io.github.flowablepubsub.server.Interleavings;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.boot.test.context.TestComponent;
@@ -34,6 +36,14 @@ public class FakeBilling {
 
     List<String> calls() {
         return List.copyOf(calls);
+    }
+
+    /** Returns the call that books each message's {@code amount} under the id in the given field. */
+    static List<String> bookingsOf(List<Interleavings.Message> messages, String idField) {
+        return messages.stream()
+                .map(message -> JsonPath.parse(message.body()))
+                .map(body -> "book " + body.read(idField, String.class) + " " + body.read("amount", Long.class))
+                .toList();
     }
 
     void clear() {
