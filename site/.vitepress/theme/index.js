@@ -1,3 +1,4 @@
-import "./style.css";
+import DefaultTheme from "vitepress/theme";
+import "./style.css"; // after the theme, whose rules it overrides
 
-export { default } from "vitepress/theme";
+export default DefaultTheme;
