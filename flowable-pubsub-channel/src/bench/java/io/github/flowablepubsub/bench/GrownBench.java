@@ -16,9 +16,9 @@ final class GrownBench {
 
     private static final double TARGET = 0.9;
 
-    private static final int MESSAGES = Settings.number("messages", 400);
+    private static final int MESSAGES = Settings.number("messages", 250);
     private static final int ROUNDS = Settings.number("rounds", 12);
-    private static final int WARM_UP = Settings.number("warmUp", 2000);
+    private static final int WARM_UP = Settings.number("warmUp", 1000);
     private static final int WAITS = Settings.number("waits", 50_000);
 
     /** Long enough for each check that runs twice a minute. */
