@@ -52,6 +52,10 @@ class SharedVariablesTest extends SharedShop {
                 named("a drawn send", parcels(thenSend(SENDS_AMOUNT.replace("source", "sourceExpression")))),
                 named("a send that calculates", parcels(thenSend(in("EUR ${amount * 2}", "amount")))),
                 named("a send that asks a bean", parcels(thenSend(in("${prices.of(execution)}", "amount")))),
+                named(
+                        "a send with a skip expression",
+                        parcels(THEN_SEND_KEY.replace(
+                                "id='book'", "id='book' flowable:skipExpression='${amount == 0}'"))),
                 named("a send that chooses its channel", parcels(THEN_SEND_KEY.replace("requests", "${amount}"))),
                 named(
                         "a listener of a send",
