@@ -6,6 +6,7 @@ import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.LaneOrder;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxSession;
@@ -21,11 +22,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the parked messages of a selection that may be copies, within a transaction and without a query per message. */
+/** Finds the parked messages that may be copies, within a transaction. A selection takes no query per message. */
 final class CopySearch {
     private static final int KEYS_PER_QUERY = 1000;
 
@@ -62,6 +64,28 @@ final class CopySearch {
     }
 
     private CopySearch() {}
+
+    /** Returns the later message because of which {@link #among} would list this parked one; empty if there is none. */
+    static Optional<InboxMessage> laterCopy(
+            InboxSession session, @Nullable RegisteredChannel channel, InboxMessage parked) {
+        String event = parked.eventKey();
+        String key = parked.correlationKey();
+        return event == null || key == null
+                ? Optional.empty()
+                : session.instances()
+                        .laterCopy(
+                                equivalentEvents(channel, event),
+                                key,
+                                parked.tenantId(),
+                                parked.id(),
+                                event,
+                                parked.channel(),
+                                deduplicates(channel));
+    }
+
+    private static Set<String> equivalentEvents(@Nullable RegisteredChannel channel, String event) {
+        return channel == null ? Set.of(event) : channel.config().equivalentEvents(event);
+    }
 
     static InboxSelection.Copies among(InboxSession session, ChannelRegistry channels, List<KeyedMatch> selected) {
         Instant now = session.inbox().now().toInstant();
@@ -116,9 +140,7 @@ final class CopySearch {
         if (kind.event() == null) {
             return later;
         }
-        Set<String> events =
-                channel == null ? Set.of(kind.event()) : channel.config().equivalentEvents(kind.event());
-        for (String event : events) {
+        for (String event : equivalentEvents(channel, kind.event())) {
             // Most deduplication keys are compared only within one event.
             boolean deduplicated = deduplicates(channel) && event.equals(kind.event());
             latest(session.instances(), kind, messages, event, deduplicated).forEach(later::add);

@@ -126,6 +126,26 @@ public interface CopySearchContract {
         assertThat(copies(recognised, keyless))
                 .isEqualTo(new InboxSelection.Copies(
                         List.of(conflict), List.of(beforeTheKey, elsewhere, synonym), List.of()));
+        assertThat(List.of(recognised, beforeTheKey, elsewhere, synonym, keyless))
+                .filteredOn(row -> inbox().diagnose(row).orElseThrow().later() != null)
+                .as("those whose page offers a copy")
+                .containsExactly(beforeTheKey, elsewhere, synonym);
+    }
+
+    @Test
+    default void copiesHoldBackLaterMessagesOnlyIfTheirChannelWaitsForParkedOnes() {
+        lab().channel("patient", "{\"parking\": {\"laterMessages\": \"wait\"}}");
+        Lab.eventually("deployed", () -> inbox().inboundChannels().contains(new ChannelId("patient", "")));
+
+        long delivered = followed("patient", "ATTEMPTS_ = 1");
+        long pending = followed("patient", "STATE_ = 'OPEN', CHANNEL_KEY_ = 'pending'");
+        insert("patient", "PARKED", List.of("without a copy"));
+        long passed = followed("completions", "ATTEMPTS_ = 1");
+        InboxSelection.Copies copies = copies(delivered, passed);
+        lab().inbox.sql("delete from FLW_PUBSUB_INBOX where CHANNEL_KEY_ = 'pending'");
+
+        assertThat(copies.deliveredLater()).containsExactly(delivered, passed);
+        assertThat(copies.holdingBack()).containsExactly(delivered, pending);
     }
 
     @Test

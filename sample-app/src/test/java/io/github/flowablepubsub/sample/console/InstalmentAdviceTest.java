@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * Tests the console's advice for contracts paid in instalments, where a duplicate payment message looks like the next
@@ -187,6 +188,8 @@ class InstalmentAdviceTest extends ConsoleFixture {
         begin("contract", "C-1");
         long unreadable = publish("paid", "{'id': 'C-1', 'amount': 'thirty'}", MessageState.PARKED);
         long copy = pay("C-1", 30);
+        // As if the channel had got its deduplication key only afterwards, so that the key tells nothing.
+        app.getBean(JdbcTemplate.class).update("update FLW_PUBSUB_INBOX set DEDUP_KEY_ = null where ID_ = ?", copy);
 
         assertThat(order("C-1")).contains(LATER).doesNotContain("UNREADABLE");
         assertThat(texts("main .main")).isEmpty();
@@ -205,6 +208,20 @@ class InstalmentAdviceTest extends ConsoleFixture {
         assertThat(order("C-1")).contains("has been overdue").doesNotContain("end this wait");
         browser.wholePictures("second-instalment");
         assertThat(bookings).containsExactly(30);
+    }
+
+    @Test
+    void aLaterMessageWithADeduplicationKeyIsNoCopyOnThePage_butTheEditPreviewStillNamesIt() throws IOException {
+        begin("contract", "D-1");
+        long unreadable = publish("paid", "{'id': 'D-1', 'amount': 'thirty'}", MessageState.PARKED);
+        long instalment = pay("D-1", 70);
+
+        assertThat(message(unreadable)).doesNotContain(LATER, "discard this one");
+        assertThat(texts(".copies")).isEmpty();
+        assertThat(previewEdit("D-1", 30)).contains(LATER, "row " + instalment);
+        confirm("retried");
+
+        soon().untilAsserted(() -> assertThat(bookings).containsExactly(70, 30));
     }
 
     @Test
