@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The history and current waits of one business object, such as an order: its messages, instances and operator actions.
  *
- * @param entries what has happened, oldest first
+ * @param entries what has happened, oldest first. A message always precedes the instance that it started, even if the
+ *     clocks of the database and the application say otherwise
  * @param waiting the messages that the business object's instances wait for now
  * @param unsent the events that these instances have not published yet
  * @param suggestions other keys that begin with the search text
@@ -386,6 +387,16 @@ public record Timeline(
             Instant first,
             boolean skippable)
             implements Entry {}
+
+    /**
+     * A process instance reached an asynchronous step more often than the step ran, and has no job left to make up for
+     * that. Flowable deletes the job of a cancelled step. An attempt that failed, or was running at that moment, may
+     * still have called another system. There is no such entry where the engine's history can't tell.
+     *
+     * @param at when the instance reached the step, for the last of these runs
+     * @param count the number of missing runs
+     */
+    public record Dropped(Instant at, String instance, String activity, long count) implements Entry {}
 
     /**
      * A process instance stopped waiting for a message that had already been published, for example because a timer

@@ -156,6 +156,9 @@ public interface ProgressMapper {
 
     List<ActivityCount> failedJobCounts(String instance);
 
+    /** Counts an instance's jobs that are to begin an asynchronous activity, whatever their state. */
+    List<ActivityCount> continuationJobCounts(String instance);
+
     record FailedJobRow(
             String id,
             String state,

@@ -49,7 +49,7 @@ public final class ActivityHistory {
                 .map(process -> process.findFlowElementsOfType(FlowNode.class))
                 .orElse(List.of());
         this.table = instance.ended() == null ? ActivityTable.ACT_RU_ACTINST : ActivityTable.ACT_HI_ACTINST;
-        this.allRuns = Lists.reverse(session.progress().runs(table, instance.id(), MAX_RUNS));
+        this.allRuns = readRuns(session);
         this.runs = Multimaps.index(allRuns, Run::activity);
     }
 
@@ -70,6 +70,11 @@ public final class ActivityHistory {
 
     ActivityTable table() {
         return table;
+    }
+
+    /** Queries what {@link #runs} would return now. */
+    List<Run> readRuns(InboxSession session) {
+        return Lists.reverse(session.progress().runs(table, instance.id(), MAX_RUNS));
     }
 
     /** Returns the recent runs of all activities and sequence flows, oldest first. */

@@ -4,9 +4,11 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ListMultimap;
 import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.store.ProgressMapper.Run;
 import io.github.flowablepubsub.store.Triggered;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -68,6 +70,28 @@ final class DeliveryTimes {
                 : Comparators.min(triggered, stored);
     }
 
+    /** Returns when the instance started if this delivery started it; otherwise null. */
+    @Nullable
+    Instant startCausedBy(Timeline.Delivered delivery) {
+        Instant started = history.instance().started();
+        if (delivery.activity() != null) {
+            return isProcessStart(node(delivery.activity())) ? started : null;
+        }
+        // Only the times can show that a look-up has started the instance, or that a case was started.
+        return started != null && !started.isBefore(delivery.at().truncatedTo(ChronoUnit.MILLIS)) ? started : null;
+    }
+
+    private static boolean isProcessStart(@Nullable FlowNode node) {
+        return node instanceof StartEvent && !ActivityHistory.isListener(node);
+    }
+
+    private @Nullable FlowNode node(@Nullable String activity) {
+        return history.nodes().stream()
+                .filter(each -> Objects.equals(activity, each.getId()))
+                .findFirst()
+                .orElse(null);
+    }
+
     /**
      * Pairs an activity's deliveries with its triggers in order, because the app's clock may differ from the
      * database's. If their numbers differ, returns the last trigger up to the delivery's end.
@@ -96,10 +120,7 @@ final class DeliveryTimes {
                             .filter(Run::firstOfTransaction)
                             .map(Run::started));
         }
-        FlowNode node = history.nodes().stream()
-                .filter(each -> Objects.equals(activity, each.getId()))
-                .findFirst()
-                .orElse(null);
+        FlowNode node = node(activity);
         if (node == null) {
             return Stream.empty();
         } else if (StepHistory.isSequential(node)) {
@@ -109,6 +130,6 @@ final class DeliveryTimes {
                     .map(Run::ended)
                     .filter(Objects::nonNull);
         }
-        return node instanceof StartEvent && !ActivityHistory.isListener(node) ? start : history.completions(node);
+        return isProcessStart(node) ? start : history.completions(node);
     }
 }

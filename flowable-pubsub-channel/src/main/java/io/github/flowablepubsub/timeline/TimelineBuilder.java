@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.timeline;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -60,6 +61,12 @@ final class TimelineBuilder {
     /** The correlation keys of the messages that have triggered each instance, by the time of their delivery. */
     private final Map<String, NavigableMap<Instant, String>> deliveredKeys = new HashMap<>();
 
+    /**
+     * The times by which the entries of a message are sorted if it has started an instance. The database dates these
+     * entries, and the application dates the start, with another clock and in whole milliseconds.
+     */
+    private final Map<Timeline.Entry, Instant> sortTimes = new HashMap<>();
+
     private final Map<String, Map<String, String>> activityNames = new HashMap<>();
 
     /**
@@ -95,7 +102,7 @@ final class TimelineBuilder {
     }
 
     private void add(InboxMessage message, @Nullable String messageName, Triggered triggered) {
-        entries.add(new Timeline.Received(
+        Timeline.Received received = new Timeline.Received(
                 message.receivedAt().toInstant(),
                 message.id(),
                 message.channelKey(),
@@ -104,12 +111,19 @@ final class TimelineBuilder {
                 message.state(),
                 message.reason(),
                 messageName,
-                message.duplicates()));
+                message.duplicates());
+        entries.add(received);
         for (Triggered.Receiver receiver : triggered.receivers()) {
             DeliveryTimes times = deliveryTimes.get(receiver.instance());
             Instant delivered = times == null ? DeliveryTimes.stored(message) : times.of(message, receiver.activity());
-            entries.add(new Timeline.Delivered(
-                    delivered, message.id(), message.eventKey(), receiver.instance(), receiver.activity()));
+            Timeline.Delivered delivery = new Timeline.Delivered(
+                    delivered, message.id(), message.eventKey(), receiver.instance(), receiver.activity());
+            entries.add(delivery);
+            Instant started = times == null ? null : times.startCausedBy(delivery);
+            if (started != null) {
+                sortTimes.put(delivery, Comparators.min(delivered, started));
+                sortTimes.merge(received, Comparators.min(received.at(), started), Comparators::min);
+            }
             addName(receiver.instance(), receiver.activity());
             if (message.correlationKey() != null && !isRepeated(receiver.instance(), receiver.activity())) {
                 deliveredKeys
@@ -152,7 +166,7 @@ final class TimelineBuilder {
             addHistory(new SendHistory(session, definitions, sends, unsent));
         }
         List<Timeline.Instance> named = namedInstances();
-        entries.sort(Comparator.comparing(Timeline.Entry::at));
+        entries.sort(Comparator.comparing(entry -> sortTimes.getOrDefault(entry, entry.at())));
         return new Timeline(entries, named, waiting, unsent, suggestions, complete, failed, moreSuggestions);
     }
 
@@ -190,12 +204,25 @@ final class TimelineBuilder {
                 entries.add(step);
                 addName(step.instance(), step.activity());
             }
+            if (isFullyRecorded(history.instance())) {
+                for (Timeline.Dropped dropped : new DroppedSteps(history).read(session)) {
+                    entries.add(dropped);
+                    addName(dropped.instance(), dropped.activity());
+                }
+            }
         }
         for (InstanceRow instance : Lists.reverse(callersFirst)) {
             if (instance.ended() != null) {
                 entries.add(new Timeline.Ended(instance.ended(), instance.id()));
             }
         }
+    }
+
+    /** A running instance has all its activities in a runtime table. Asynchronous history may lag, in any order. */
+    private boolean isFullyRecorded(InstanceRow instance) {
+        return instance.ended() == null
+                || !(areStepsUnknown(instance)
+                        || CommandContextUtil.getProcessEngineConfiguration().isAsyncHistoryEnabled());
     }
 
     private int depth(String instance) {

@@ -200,6 +200,21 @@
         where ELEMENT_ID_ is not null group by ELEMENT_ID_
     </select>
 
+    <sql id="continuationJobs">
+        select EXECUTION_ID_, HANDLER_TYPE_ from ${prefix}${jobs} where <include refid="ofInstance"/>
+    </sql>
+
+    <!-- One statement, because a job moves between these tables. After a migration, its ELEMENT_ID_ can be stale. -->
+    <select id="continuationJobCounts" resultType="io.github.flowablepubsub.store.ProgressMapper$ActivityCount" flushCache="true">
+        select e.ACT_ID_, count(*) JOBS_ from (
+            <include refid="continuationJobs"><property name="jobs" value="ACT_RU_JOB"/></include>
+            union all <include refid="continuationJobs"><property name="jobs" value="ACT_RU_TIMER_JOB"/></include>
+            union all <include refid="continuationJobs"><property name="jobs" value="ACT_RU_SUSPENDED_JOB"/></include>
+            union all <include refid="continuationJobs"><property name="jobs" value="ACT_RU_DEADLETTER_JOB"/></include>) j
+        join ${prefix}ACT_RU_EXECUTION e on e.ID_ = j.EXECUTION_ID_
+        where j.HANDLER_TYPE_ = 'async-continuation' and e.ACT_ID_ is not null group by e.ACT_ID_
+    </select>
+
     <sql id="ofProcesses">PROCESS_INSTANCE_ID_ is not null</sql>
 
     <sql id="ofCases">(PROCESS_INSTANCE_ID_ is null and SCOPE_TYPE_ = 'cmmn')</sql>

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +54,35 @@ interface DeliveryTimesContract {
         } finally {
             clock.reset();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 0, -10})
+    default void aMessagePrecedesTheInstanceThatItStartedWhateverTheAppsClock(int secondsAhead) {
+        String key = "placed" + secondsAhead;
+        lab().node.deployEvents(Map.of(key + ".event", Models.event(key)));
+        lab().channel(key, "{}", "{\"fixedValue\": \"" + key + "\"}");
+        String start = "<startEvent id='start'><extensionElements><flowable:eventType>" + key
+                + "</flowable:eventType></extensionElements></startEvent>";
+        lab().node
+                .deployProcess(Models.definitions(
+                        key,
+                        start
+                                + StepsContract.BOOK
+                                + StepsContract.REST
+                                + Models.flow("start", "book")
+                                + Models.flow("book", "rest")));
+        var clock = lab().node.engine.getProcessEngineConfiguration().getClock();
+        try {
+            clock.setCurrentTime(Date.from(Instant.now().plusSeconds(secondsAhead)));
+            lab().complete(key, key, "DONE");
+        } finally {
+            clock.reset();
+        }
+
+        assertThat(entries(key))
+                .map(entry -> entry.getClass().getSimpleName())
+                .containsExactly("Received", "Delivered", "Started", "Step", "Reached");
     }
 
     @Test

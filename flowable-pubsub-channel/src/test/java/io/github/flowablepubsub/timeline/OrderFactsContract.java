@@ -11,6 +11,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class OrderFactsContract
         implements StepsContract,
+                DroppedStepsContract,
                 DeliveryTimesContract,
                 EndingTimersContract,
                 WaitMessagesContract,
@@ -30,7 +31,6 @@ abstract class OrderFactsContract
         lab = Lab.start(kind().createHostile(), BEANS, settings -> settings, engine -> {
             engine.setAsyncExecutorActivate(false);
             engine.setEnableProcessDefinitionHistoryLevel(true);
-            engine.setStartProcessInstanceInterceptor(new SlowStarts());
         });
         lab.channel("completions", "{}");
         Lab.eventually(
