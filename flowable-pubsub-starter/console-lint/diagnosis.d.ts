@@ -82,6 +82,7 @@ interface Diagnosis extends Verdict {
   advised?: Action;
   actions: Action[];
   deadlines: Phrase[];
+  droppedSteps: Phrase[];
   notes: Phrase[];
   possibleCauses: Phrase[];
   otherProblems: OtherProblem[];

@@ -158,3 +158,19 @@ test("the headline does not repeat a timer that stands below it", () => {
   const text = headlineOf({ waiting: [endedAt(12, { expectedBy: at(13) })], strays: strays({ keyless }) });
   assert.deepEqual(text.match(/The timer|overdue/g), ["The timer"]);
 });
+
+test("a step that has lost its job stands below any headline, which is then not calm", () => {
+  const dropped = (activity, count) => ({ kind: "DROPPED", at: at(11), instance: "i1", activity, count });
+  const ended = { instances: [instance({ status: "ENDED", ended: at(12) })], waiting: [] };
+  assert.equal(diagnose(facts(ended)).calm, true);
+
+  const { calm, droppedSteps } = diagnose(facts({ ...ended, entries: [dropped("book", 1), dropped("mail", 2)] }));
+  assert.equal(calm, false);
+  assert.deepEqual(droppedSteps.map(read), [
+    "Order reached the step “book” once without running it, and no job is left for that.",
+    "Order reached the step “mail” 2 times without running it, and no job is left for that.",
+  ]);
+
+  const many = Array.from({ length: 6 }, (_, index) => dropped("step" + index, 1));
+  assert.equal(read(diagnose(facts({ entries: many })).droppedSteps.at(-1)), "The timeline has more such steps.");
+});

@@ -1,7 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { advisedAction, assessDelivery, bulkWarnings, checkReach, discardWarnings, retryWarnings } from "./console.js";
-import { explanation, message, OPERATOR, read, READER, token, wait } from "./facts.js";
+import {
+  advisedAction,
+  assessDelivery,
+  bulkWarnings,
+  checkReach,
+  describeEarlierCopy,
+  discardWarnings,
+  retryWarnings,
+} from "./console.js";
+import { at, delivery, explanation, message, OPERATOR, read, READER, token, wait } from "./facts.js";
 
 test("retry and discard warn only of the copies that can still be delivered", () => {
   const copies = [
@@ -41,6 +49,21 @@ test("a delivery offers to remove the other token, or says why it can't", () => 
 test("an entered message must reach its wait", () => {
   assert.equal(checkReach({ events: [{ receivers: [{ id: "s1" }] }] }, wait()).problem, undefined);
   assert.match(checkReach({ events: [{ receivers: [{ id: "s2" }] }] }, wait()).problem, /does not match the wait/);
+});
+
+test("only a wait that has got the other message is marked with it", () => {
+  const mark = (own, ...siblings) => {
+    const candidates = [own, ...siblings].map((each) => ({ instance: "i1", activity: "pay", since: at(10), ...each }));
+    const diagnosis = explanation({ copies: [{ row: 2 }] });
+    const timelines = [{ entries: [...delivery(2, 11), ...delivery(3, 9)] }];
+    return describeEarlierCopy(candidates[0], message({ diagnosis, candidates, timelines }));
+  };
+  assert.equal(mark({}), undefined);
+  assert.equal(mark({ nonInterrupting: true }), "Has received the other message.");
+  assert.equal(mark({ nonInterrupting: true }, {}), undefined);
+  assert.equal(mark({ nonInterrupting: true, activity: "other" }), undefined);
+  assert.match(mark({ since: at(11) }), /^Its instance received the other message before this wait began/);
+  assert.equal(mark({ since: at(12), instance: "i2" }), undefined);
 });
 
 test("no action is advised for a conflict", () => {

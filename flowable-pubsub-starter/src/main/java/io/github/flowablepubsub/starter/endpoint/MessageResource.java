@@ -61,7 +61,8 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
             @Nullable String businessKey,
             @Nullable String activity,
             @Nullable String activityName,
-            @Nullable Instant since) {
+            @Nullable Instant since,
+            boolean nonInterrupting) {
         static Candidate of(Subscription each) {
             return new Candidate(
                     each.execution(),
@@ -69,7 +70,8 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
                     each.businessKey(),
                     each.activity(),
                     each.activityName(),
-                    each.since());
+                    each.since(),
+                    each.nonInterrupting());
         }
     }
 

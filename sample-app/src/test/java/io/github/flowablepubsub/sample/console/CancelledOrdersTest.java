@@ -165,6 +165,8 @@ class CancelledOrdersTest extends ConsoleFixture {
         // This order's only jobs are those that end its branches.
         publish("orderCancelled", "B-3", "C-3");
 
+        assertThat(show("/search?q=B-3", "“Book” finished 2 times")).doesNotContain("without running");
+
         List<String> instances = soon().until(
                         () -> find("Step cancelled: .* book in instance (\\S+) .*a-job-was-cancelled", log.getAll()),
                         found -> found.size() == 4);
@@ -182,6 +184,18 @@ class CancelledOrdersTest extends ConsoleFixture {
 
     private void bookMissingPayments(String instance) throws IOException {
         assertThat(show("/search?q=" + instance, "Timeline")).doesNotContain("“Book” finished");
+        String lost = "reached the step “Book” 2 times without running it";
+        assertThat(texts(".diagnosis.problem"))
+                .singleElement()
+                .asString()
+                .contains(lost, "Follow “A job was cancelled”");
+        assertThat(texts(".timeline li"))
+                .filteredOn(entry -> entry.contains(lost))
+                .hasSize(1);
+        assertThat(browser.run("return document.querySelector('.canvas').textContent"))
+                .asString()
+                .contains("2 not run");
+        Accessibility.check(browser);
         browser.wholePictures("cancelled-order");
         String links = String.valueOf(browser.run("return [...document.querySelectorAll('main a')].map(a => a.hash)"));
         for (String row : find("#/(\\d+)", links)) {

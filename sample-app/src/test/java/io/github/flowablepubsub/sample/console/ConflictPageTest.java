@@ -101,7 +101,7 @@ class ConflictPageTest extends ConsoleFixture {
 
         String page = open(copy, "delivered");
 
-        assertThat(page).contains("which was delivered", "Has received the other message");
+        assertThat(page).contains("which was delivered", "received the other message before this wait began");
         assertThat(texts(".copies > *"))
                 .satisfiesExactly(
                         own -> assertThat(own).contains("This message", "Parked", "A-1001", "09:16"),
@@ -122,7 +122,7 @@ class ConflictPageTest extends ConsoleFixture {
         publish(PAID, "A-2010", "P-2", "09:14", MessageState.DONE);
         long corrected = publish(PAID, "A-2001", "P-2", "09:40", MessageState.PARKED);
 
-        assertThat(open(corrected, "misdelivered")).doesNotContain("Has received the other message");
+        assertThat(open(corrected, "misdelivered")).doesNotContain("received the other message");
         assertThat(choice("Separate events, or still needed")).contains("retry this one");
         retry(corrected);
 

@@ -446,6 +446,15 @@ class DoubleBookingPageTest extends ConsoleFixture {
     }
 
     @Test
+    void aBulkDialogWarnsOfTheOrderOnlyIfASelectedMessageLacksItsKey() throws IOException {
+        change(publish(PAID, "{", MessageState.PARKED), "CORRELATION_KEY_ = 'A-1'");
+
+        show("/messages", "1 message");
+
+        assertThat(dialogOf("Retry all 1")).contains("Unreadable").doesNotContain("out of order");
+    }
+
+    @Test
     void theCountOfOneOfTwoCausesIsNoLink() throws IOException {
         failed("B-1", new IllegalStateException("Billing is down"));
         failed("B-2", new ArithmeticException("Rounding necessary"));

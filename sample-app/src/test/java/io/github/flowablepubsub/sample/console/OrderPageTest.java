@@ -219,7 +219,8 @@ class OrderPageTest extends ConsoleFixture {
         assertThat(shapes(".taken"))
                 .containsExactlyInAnyOrder("placed", "placed-fork", "fork", "fork-reserve", "fork-paid", "fork-ship");
         assertThat(badges()).containsExactlyInAnyOrder("reserve: 1 failed", "paid: 1 overdue", "ship: 1 waiting");
-        String outlines = "figure:first-of-type :is(.FAILED, .OVERDUE, .WAITING) > :is(rect, ellipse):first-child";
+        String outlines =
+                "figure:first-of-type .canvas :is(.FAILED, .OVERDUE, .WAITING) > :is(rect, ellipse):first-child";
         assertThat(all(outlines, "getComputedStyle(each).stroke")).hasSize(3).doesNotHaveDuplicates();
         assertThat(all(outlines, "getComputedStyle(each).strokeDasharray")).doesNotHaveDuplicates();
         assertThat(String.join(" ", all("[data-bpmn-id=id-reserve]:not(.overlay-badge) text", "each.textContent")))

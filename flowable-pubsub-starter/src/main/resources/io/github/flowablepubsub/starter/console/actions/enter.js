@@ -8,7 +8,7 @@ import { errorText } from "../components/loading.js";
 import { deliveredRows, entryWarnings } from "../diagnosis/entering.js";
 import { checkReach } from "../diagnosis/warnings.js";
 import { query, rowLink } from "../text/links.js";
-import { change, mainButton, report, showWarnings } from "./dialog.js";
+import { change, confirmChange, mainButton, report, showWarnings } from "./dialog.js";
 import { contentFields, previewFor } from "./preview.js";
 
 /** @param {Wait} wait */
@@ -26,7 +26,7 @@ export async function enterMessage(wait, channel) {
     const notice = await loadNotice(wait, draft.event, wait.correlationKey);
     // A double click has asked for two drafts.
     if (!document.querySelector("dialog[open]")) {
-      await confirmEntry(wait, draft, notice);
+      await (draft.channelGuessed ? askForChannel : confirmEntry)(wait, draft, notice);
     }
   } catch (error) {
     report(`Nothing was done: ${errorText(error)}`);
@@ -46,6 +46,22 @@ function loadDraft({ instance, subscription }, channel, fields) {
     channelTenant: channel?.tenantId,
     fields,
   });
+}
+
+/**
+ * Shows no form until a channel is chosen, because a wrong one may accept a message that lacks a required field.
+ * @param {Wait} wait
+ * @param {Draft} draft
+ * @param {HTMLElement[]} notice
+ */
+function askForChannel(wait, draft, notice) {
+  const why =
+    "Several channels may bring this message. Choose the one that its publisher uses, " +
+    "because each has its own required fields and recognizes only its own duplicates.";
+  const button = mainButton("Enter the message");
+  button.disabled = true;
+  const content = [notice, el("p", {}, why), showChannel(wait, draft)];
+  return confirmChange({ title: entryTitle(wait), content, button, needsReason: true });
 }
 
 /**
@@ -104,22 +120,23 @@ async function loadNotice(wait, event, correlationKey) {
  * @param {Wait} wait
  * @param {Draft} draft
  */
-function showChannel(wait, { channel, channels }) {
+function showChannel(wait, { channel, channels, channelGuessed }) {
   // Another channel has another form.
   const change = () => {
     select.closest("dialog")?.close();
-    enterMessage(wait, channels[select.selectedIndex]);
+    enterMessage(wait, channels[Number(select.value)]);
   };
-  const options = channels.map(({ key, tenantId }) =>
+  const options = channels.map(({ key, tenantId }, index) =>
     el(
       "option",
-      { selected: key === channel.key && tenantId === channel.tenantId },
+      { value: String(index), selected: !channelGuessed && key === channel.key && tenantId === channel.tenantId },
       key,
       tenantId && ` of ${tenantId}`,
     ),
   );
+  const prompt = channelGuessed && el("option", { selected: true, disabled: true }, "Choose a channel");
   /** @type {HTMLSelectElement} */
-  const select = el("select", { change }, options);
+  const select = el("select", { change }, prompt, options);
   return el("label", {}, "Store it in this channel, without publishing it", select);
 }
 

@@ -4,7 +4,7 @@ import { loadTimelines } from "../api/queries.js";
 import { el } from "../components/dom.js";
 import { fill } from "../components/loading.js";
 import { describeReceivers } from "../diagnosis/receivers.js";
-import { sentence } from "../text/phrases.js";
+import { count, sentence } from "../text/phrases.js";
 
 /**
  * Creates the preview's button and result. Call `invalidate` whenever the content changes.
@@ -59,10 +59,8 @@ export function contentFields({ payload, payloadIsBase64, attributes }, input) {
  * @param {string} [correlationKey]
  * @param {Wait} [wait]
  */
-function showEvent({ key, fields, receivers, byLookup }, correlationKey, wait) {
-  const chosenFirst = receivers.toSorted(
-    (a, b) => Number(b.id === wait?.subscription) - Number(a.id === wait?.subscription),
-  );
+function showEvent(event, correlationKey, wait) {
+  const { key, fields, receivers, byLookup } = event;
   return [
     el("p", {}, "Event ", el("b", {}, key)),
     el(
@@ -74,17 +72,7 @@ function showEvent({ key, fields, receivers, byLookup }, correlationKey, wait) {
     ),
     byLookup && el("p", {}, "The channel's look-up finds the receiver after you save. The preview does not ask it."),
     !byLookup && receivers.length === 0 && el("p", { class: "trouble" }, "No receiver matches now."),
-    chosenFirst.map(
-      ({ id, instance, businessKey = correlationKey ?? instance, activity, activityName = activity, definition }) => {
-        const receiver = instance
-          ? `${keyText(businessKey ?? "")} at ${activityName ?? definition}`
-          : `the start of ${definition}`;
-        return wait && id !== wait.subscription
-          ? el("p", { class: "trouble" }, `Also delivered to ${receiver}`)
-          : el("p", {}, `Matches ${receiver}`);
-      },
-    ),
-    receivers.length === 1 && receivers[0].id === wait?.subscription && el("p", {}, "Only this wait gets it."),
+    showReceivers(event, correlationKey, wait),
     receivers.length > 1 &&
       !wait &&
       el(
@@ -92,5 +80,40 @@ function showEvent({ key, fields, receivers, byLookup }, correlationKey, wait) {
         { class: "quiet" },
         "Unless the channel allows several receivers, the message will be parked as ambiguous.",
       ),
+  ];
+}
+
+/**
+ * Lists the receivers. The waits of one instance at one activity share a line.
+ * @param {Preview["events"][number]} event
+ * @param {string} [correlationKey]
+ * @param {Wait} [wait]
+ */
+function showReceivers({ receivers, receiverCount = receivers.length }, correlationKey, wait) {
+  const places = Map.groupBy(receivers, ({ id, instance = id, activity }) => JSON.stringify([instance, activity]));
+  const lines = [...places.values()].map((same) => {
+    const {
+      instance,
+      businessKey = correlationKey ?? instance,
+      activity,
+      activityName = activity,
+      definition,
+    } = same[0];
+    const place = instance
+      ? `${keyText(businessKey ?? "")} at ${activityName ?? definition}`
+      : `the start of ${definition}`;
+    const receiver = same.length > 1 ? `${place} (${count(same.length, "wait")})` : place;
+    return wait && instance !== wait.instance
+      ? el("p", { class: "trouble" }, `Also delivered to ${receiver}`)
+      : el("p", {}, `Matches ${receiver}`);
+  });
+  const unlisted = receiverCount - receivers.length;
+  return [
+    lines,
+    unlisted > 0 && el("p", { class: "trouble" }, `And ${count(unlisted, "more receiver")}.`),
+    unlisted === 0 &&
+      receivers.length > 0 &&
+      receivers.every(({ instance }) => wait && instance === wait.instance) &&
+      el("p", {}, receivers.length === 1 ? "Only this wait gets it." : "Only this instance gets it."),
   ];
 }

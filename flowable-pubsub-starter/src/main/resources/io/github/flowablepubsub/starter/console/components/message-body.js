@@ -4,6 +4,14 @@ import { el } from "./dom.js";
 const MAX_BODY = 5000;
 
 /**
+ * Whether a comparison shows the whole body.
+ * @param {MessageDetails} message
+ */
+export function isShort({ payload = "" }) {
+  return payload.length <= MAX_BODY;
+}
+
+/**
  * The server sends a body only to readers who may see it.
  * @param {MessageDetails} message
  */

@@ -11,12 +11,10 @@ const BY_REASON = {
   retry: {
     AMBIGUOUS: "A message is parked again if several receivers still wait for it.",
     NO_MATCH: "If one was entered manually before it arrived, it may be processed twice.",
-    UNREADABLE: REORDERED,
-    NO_CORRELATION_VALUE: REORDERED,
     NO_EVENT_DEFINITION:
       "First discard messages whose copy under another event has reached, or can still reach, their instance.",
     DEAD_LETTERED: "A retry delivers these messages here. First find out why their consumer nacked them.",
-    FILTERED: `Without a deduplication key, a message that was sent again is processed twice. ${REORDERED}`,
+    FILTERED: "Without a deduplication key, a message that was sent again is processed twice.",
     PROCESS_FAILED: MIGRATE,
     IN_WORK: "A node may have died during their delivery. Check whether the process caused that.",
     PARKED_BY_OPERATOR: "One may be a copy of a delivered message. The audit trail says why each was parked.",
@@ -33,9 +31,10 @@ const BY_REASON = {
  * @param {"retry" | "discard"} action
  * @param {{ state: string, reason?: string }[]} kinds of the affected messages
  * @param {Copies | false} [copies] of a retry
+ * @param {boolean} [someGetKeys] whether a retry may give a message the correlation key that it lacks
  * @returns {Phrase[]}
  */
-export function bulkWarnings(action, kinds, copies) {
+export function bulkWarnings(action, kinds, copies, someGetKeys) {
   const texts = BY_REASON[action];
   // An open message with the reason IN_WORK is simply being delivered.
   const reasons = new Set(
@@ -44,7 +43,15 @@ export function bulkWarnings(action, kinds, copies) {
   const warnings = [...reasons]
     .filter((reason) => Object.hasOwn(texts, reason))
     .map((reason) => [bold(`${reasonLabel(reason)}: `), texts[reason]]);
-  return copies ? [...unseenCopies(copies), ...warnings] : warnings;
+  return [...(copies ? unseenCopies(copies) : []), ...warnings, ...(someGetKeys ? [REORDERED] : [])];
+}
+
+/**
+ * Whether a message can lack its correlation key for a reason that a retry may overcome.
+ * @param {{ reason?: string }} message
+ */
+export function mayLackKey({ reason = "" }) {
+  return ["UNREADABLE", "NO_CORRELATION_VALUE", "FILTERED"].includes(reason);
 }
 
 /**

@@ -3,6 +3,7 @@ import { distinct } from "../text/phrases.js";
 import { isAllowed } from "./advice.js";
 import { findBlockingPauses, nullKey, pausedChannel, suspension } from "./blocked-verdicts.js";
 import { findDeadlines } from "./deadlines.js";
+import { findDroppedSteps } from "./dropped-steps.js";
 import { applyEntryRule, nameInboxMessages, SECOND_MESSAGE_RISK } from "./entering.js";
 import { failedJob, failedSend, lateJob } from "./job-verdicts.js";
 import {
@@ -115,6 +116,7 @@ export function diagnose(facts) {
   const { possibleCauses, rights } = facts;
   const verdict = applyEntryRule(found, rights);
   const otherProblems = findOtherProblems(facts, verdict.about);
+  const droppedSteps = findDroppedSteps(facts);
   /** @param {OptionalAction[]} actions */
   const allowed = (actions) => actions.flatMap((action) => (action && isAllowed(action, rights) ? action : []));
   return {
@@ -122,10 +124,11 @@ export function diagnose(facts) {
     advised: allowed([verdict.advised]).at(0),
     actions: allowed(verdict.actions ?? []),
     deadlines: findDeadlines(facts),
+    droppedSteps,
     notes: notesOn(verdict, facts),
     possibleCauses,
     otherProblems,
-    calm: verdict.calm === true && possibleCauses.length === 0 && otherProblems.length === 0,
+    calm: verdict.calm === true && [possibleCauses, otherProblems, droppedSteps].every(({ length }) => length === 0),
   };
 }
 

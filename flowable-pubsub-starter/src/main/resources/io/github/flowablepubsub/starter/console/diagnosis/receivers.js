@@ -30,6 +30,26 @@ export function reachedCancelled(row, timelines) {
 }
 
 /**
+ * Says what a waiting receiver has had of a message's delivered copies. The inbox records only a delivery's instance
+ * and activity. So a wait that outlasts a delivery has got it only if it is the one non-interrupting event there.
+ * @param {Candidate} wait
+ * @param {MessageDetails} message
+ */
+export function describeEarlierCopy(wait, { diagnosis, candidates = [], timelines = [] }) {
+  const { instance, activity, since = "", nonInterrupting } = wait;
+  const deliveries = timelines
+    .flatMap(({ entries }) => entries.filter((entry) => entry.kind === "DELIVERED"))
+    .filter((entry) => entry.instance === instance && diagnosis.copies.some(({ row }) => row === entry.row));
+  if (deliveries.some(({ at }) => Date.parse(at) <= Date.parse(since))) {
+    return "Its instance received the other message before this wait began.";
+  }
+  const alone = candidates.filter((each) => each.instance === instance && each.activity === activity).length === 1;
+  return nonInterrupting && alone && deliveries.some((entry) => entry.activity === activity)
+    ? "Has received the other message."
+    : undefined;
+}
+
+/**
  * The ids of a message's receivers, and all instances of its timeline.
  * @param {number} row
  * @param {Timelines} timelines

@@ -4,7 +4,6 @@ import { phrase, storedKey } from "../text/phrases.js";
 import { isUnfinished } from "./messages.js";
 import { describeReceivers } from "./receivers.js";
 
-const MAX_RECEIVERS = 10;
 const TWICE = "If this is the same event, it is processed twice.";
 
 /**
@@ -58,13 +57,11 @@ export function checkReach(preview, wait) {
   if (preview.problem || receivers.some(({ id }) => id === wait.subscription)) {
     return preview;
   }
-  // A longer list of receivers is cut off.
-  return receivers.length < MAX_RECEIVERS
-    ? {
-        ...preview,
-        problem:
-          "The message does not match the wait for which you opened this form. Check the key. " +
-          "The real message may also have come meanwhile.",
-      }
-    : { ...preview, warning: "The instance for which you opened this form is not among the receivers below." };
+  // The wait would be listed first, however many receivers there are.
+  return {
+    ...preview,
+    problem:
+      "The message does not match the wait for which you opened this form. Check the key. " +
+      "The real message may also have come meanwhile.",
+  };
 }

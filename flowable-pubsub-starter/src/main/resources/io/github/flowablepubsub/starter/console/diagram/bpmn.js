@@ -15,6 +15,7 @@ const LABEL_SLACK = 1.2;
 const BADGES = { FAILED: "#c01c28", OVERDUE: "#8f5700", WAITING: "#1a5fb4" };
 
 const INTERRUPTED = "#5a6067";
+const SUB_PROCESSES = ["subProcess", "transaction", "adHocSubProcess"];
 
 /** Begins each id in the drawing. The library would read "e2" as a number, and "constructor" as an id that is taken. */
 const ID_PREFIX = "id-";
@@ -32,9 +33,13 @@ ruler.font = `${FONT_SIZE}px Arial, Helvetica, sans-serif`;
  * Draws a model with its path and tokens. Waits until the container is on the page, where text can be measured.
  * @param {HTMLElement} container
  * @param {Progress} progress
- * @param {{ badge: (tokens: Token[]) => string, open: (instance: string) => void }} page
+ * @param {{
+ *   badge: (tokens: Token[]) => string,
+ *   droppedBadge: (step: { count: number }) => string,
+ *   open: (instance: string) => void,
+ * }} page
  */
-export async function drawBpmn(container, progress, { badge, open }) {
+export async function drawBpmn(container, progress, { badge, droppedBadge, open }) {
   /** @type {{ default: BpmnLibrary }} */
   const { default: library } = await import(LIBRARY);
   await shown(container);
@@ -53,11 +58,18 @@ export async function drawBpmn(container, progress, { badge, open }) {
   const tokens = progress.tokens
     .filter(({ shape }) => shape)
     .toSorted((a, b) => urgency.indexOf(a.state) - urgency.indexOf(b.state));
+  const dropped = (progress.dropped ?? []).filter(({ activity }) => drawn([activity]).length > 0);
   const calls = new Map(progress.calls.map(({ activity, instance }) => [activity, instance]));
-  /** @type {(shape: string, text: string, color: string) => void} */
-  const addBadge = (shape, text, color) =>
+  /**
+   * A sub-process has its name where other shapes have their badge.
+   * @param {string} shape
+   */
+  const badgePosition = (shape) =>
+    SUB_PROCESSES.includes(elements.getModelElementsByIds(cellId(shape))[0]?.kind) ? "top-right" : "top-center";
+  /** @type {(shape: string, text: string, color: string, position?: string) => void} */
+  const addBadge = (shape, text, color, position = badgePosition(shape)) =>
     elements.addOverlays(cellId(shape), {
-      position: "top-center",
+      position,
       label: `\u00a0${text}\u00a0`,
       style: { font: { color: "#ffffff", size: 13 }, fill: { color }, stroke: { color, width: 3 } },
     });
@@ -72,6 +84,11 @@ export async function drawBpmn(container, progress, { badge, open }) {
       mark([shape], "interrupted");
       addBadge(shape, "interrupted", INTERRUPTED);
     }
+    for (const step of dropped) {
+      mark([step.activity], "dropped");
+      const hasBadge = [...tokens.map(({ shape }) => shape), ...progress.interrupted].includes(step.activity);
+      addBadge(step.activity, droppedBadge(step), BADGES.FAILED, hasBadge ? "bottom-center" : undefined);
+    }
   });
   container.addEventListener("click", ({ target }) => {
     const called = calls.get(
@@ -81,7 +98,7 @@ export async function drawBpmn(container, progress, { badge, open }) {
       open(called);
     }
   });
-  return navigate(container, graph, tokens[0]?.shape);
+  return navigate(container, graph, tokens[0]?.shape ?? dropped[0]?.activity);
 }
 
 /** @param {HTMLElement} element */

@@ -31,6 +31,9 @@ export async function loadDiagram(instance, timeline, order) {
     return null;
   }
   progress.tokens = await markedTokens(progress, instance, timeline);
+  progress.dropped = timeline.entries
+    .filter((entry) => entry.kind === "DROPPED")
+    .filter((entry) => entry.instance === instance.id);
   const names = new Map(Object.entries(progress.names));
   /** @param {string} id */
   const nameOf = (id) => names.get(id) ?? id;
@@ -74,6 +77,7 @@ export async function loadDiagram(instance, timeline, order) {
  * @param {(id: string) => string} nameOf
  */
 async function draw(body, progress, process, nameOf) {
+  const { dropped = [] } = progress;
   const tokens = progress.tokens.map((token) => `${nameOf(token.activity)}: ${describe(token)}`);
   const canvas = el("div", {
     class: "canvas",
@@ -82,6 +86,7 @@ async function draw(body, progress, process, nameOf) {
     "aria-label": [
       `Diagram of ${process}`,
       ...progress.interrupted.map((id) => `${nameOf(id)}: interrupted`),
+      ...dropped.map((step) => `${nameOf(step.activity)}: ${describeDropped(step)}`),
       ...tokens,
     ].join(". "),
   });
@@ -91,10 +96,11 @@ async function draw(body, progress, process, nameOf) {
     const { drawBpmn } = await import("./bpmn.js");
     const drawing = await drawBpmn(canvas, progress, {
       badge: (some) => some.map(describe).join(", "),
+      droppedBadge: describeDropped,
       open: (instance) => (location.hash = orderLink(instance).href),
     });
-    const legend = Object.entries(LEGEND).map(([state, label]) =>
-      el("li", {}, el("span", { class: `swatch ${state}` }), label),
+    const legend = Object.entries({ ...LEGEND, ...(dropped.length > 0 && { dropped: "Reached, but not run" }) }).map(
+      ([state, label]) => el("li", {}, showSwatch(state), label),
     );
     const undrawn = progress.tokens.filter(({ shape }) => !shape);
     body.prepend(showZoom(drawing));
@@ -103,6 +109,21 @@ async function draw(body, progress, process, nameOf) {
     body.replaceChildren(...nodes(showAsText(`Can't draw the diagram: ${errorText(error)}`, progress, nameOf)));
   }
   body.removeAttribute("aria-busy");
+}
+
+/**
+ * Draws a state's sample as SVG, so that the rule for the diagram's shapes gives it the same line.
+ * @param {string} state
+ */
+function showSwatch(state) {
+  const [swatch, box] = ["svg", "rect"].map((name) => document.createElementNS("http://www.w3.org/2000/svg", name));
+  swatch.setAttribute("class", `swatch ${state}`);
+  swatch.setAttribute("aria-hidden", "true");
+  Object.entries({ x: 2, y: 2, width: 32, height: 16, rx: 3 }).forEach(([name, value]) =>
+    box.setAttribute(name, String(value)),
+  );
+  swatch.append(box);
+  return swatch;
 }
 
 /** @param {{ zoom: (factor: number) => void, fit: () => void }} drawing */
@@ -121,11 +142,12 @@ function showZoom({ zoom, fit }) {
  * @param {Progress} progress
  * @param {(id: string) => string} nameOf
  */
-function showAsText(why, { path, interrupted, tokens }, nameOf) {
+function showAsText(why, { path, interrupted, dropped = [], tokens }, nameOf) {
   return [
     el("p", { class: "quiet" }, why),
     path.length > 0 && el("p", {}, "Path taken: ", path.map(nameOf).join(", ")),
     interrupted.length > 0 && el("p", {}, "Interrupted: ", interrupted.map(nameOf).join(", ")),
+    dropped.map((step) => el("p", { class: "trouble" }, `${nameOf(step.activity)}: ${describeDropped(step)}`)),
     showTokens(tokens, nameOf),
   ];
 }
@@ -145,4 +167,9 @@ function showTokens(tokens, nameOf) {
 /** @param {Token} token */
 function describe(token) {
   return `${count(token.count)} ${token.state.toLowerCase()}`;
+}
+
+/** @param {{ count: number }} step */
+function describeDropped(step) {
+  return `${count(step.count)} not run`;
 }

@@ -32,29 +32,41 @@ export function showFacts(message) {
   );
 }
 
-/** @param {MessageDetails} message */
-export function showBody(message) {
+/**
+ * @param {MessageDetails} message
+ * @param {boolean} bodyIsShown whether the page already has the whole body
+ */
+export function showBody(message, bodyIsShown) {
   if (message.payload === undefined) {
     return el("p", { class: "quiet" }, "To see or edit body and attributes, set flowable.pubsub.admin.show-payload.");
   }
   return (
     !message.cleared && [
-      showContent(message, "Attributes", "Body"),
-      message.original && showContent(message.original, "Original attributes", "Original body"),
+      showAttributes(message, "Attributes"),
+      !bodyIsShown && showPayload(message, "Body"),
+      message.original && [
+        showAttributes(message.original, "Original attributes"),
+        showPayload(message.original, "Original body"),
+      ],
     ]
   );
 }
 
 /**
  * @param {MessageContent} content
- * @param {string} attributesTitle
- * @param {string} bodyTitle
+ * @param {string} title
  */
-function showContent({ payload = "", payloadIsBase64, attributes }, attributesTitle, bodyTitle) {
+function showAttributes({ attributes }, title) {
+  return [el("h3", {}, title), el("pre", { tabindex: 0 }, attributes)];
+}
+
+/**
+ * @param {MessageContent} content
+ * @param {string} title
+ */
+function showPayload({ payload = "", payloadIsBase64 }, title) {
   return [
-    el("h3", {}, attributesTitle),
-    el("pre", { tabindex: 0 }, attributes),
-    el("h3", {}, bodyTitle, payloadIsBase64 && " (Base64)"),
+    el("h3", {}, title, payloadIsBase64 && " (Base64)"),
     el("pre", { tabindex: 0 }, payload.slice(0, MAX_BODY) || "empty"),
     payload.length > MAX_BODY &&
       el("p", {}, `Truncated after ${count(MAX_BODY, "character")}; the database has all of it.`),

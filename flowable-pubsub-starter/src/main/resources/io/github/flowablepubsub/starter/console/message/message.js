@@ -8,13 +8,14 @@ import { get, session } from "../api/requests.js";
 import { el, nodes } from "../components/dom.js";
 import { advise, badge, code, stackFrames } from "../components/elements.js";
 import { fill, section } from "../components/loading.js";
+import { isShort } from "../components/message-body.js";
 import { ago } from "../components/times.js";
 import { advisedAction, otherLink } from "../diagnosis/advice.js";
 import { deadlinesOfMessage } from "../diagnosis/deadlines.js";
 import { missedMessage } from "../diagnosis/message-verdicts.js";
 import { comparedWith, hasRival, isUnfinished, unfinishedMessages } from "../diagnosis/messages.js";
 import { orderOf } from "../diagnosis/order.js";
-import { describeReceivers } from "../diagnosis/receivers.js";
+import { describeEarlierCopy, describeReceivers } from "../diagnosis/receivers.js";
 import { showOrder } from "../order/sections.js";
 import { orderLink, query, rowLink } from "../text/links.js";
 import { idSuffix } from "../text/names.js";
@@ -115,7 +116,7 @@ function showMessage(message, timeline, order) {
     ),
     showCandidates(message),
     loadSimilar(message),
-    showBody(message),
+    showBody(message, copies.length > 0 && isShort(message)),
     order,
     el("h3", {}, "Details"),
     showFacts(message),
@@ -204,7 +205,9 @@ function showButtons(message) {
 function showCandidates(message) {
   const { candidates = [], correlationKey } = message;
   const named = candidates.flatMap(({ instance: id, businessKey: name = correlationKey }) => (id ? { id, name } : []));
-  const items = candidates.map(({ receiver, instance, businessKey, activity, activityName = activity, since }) => {
+  const items = candidates.map((candidate) => {
+    const { receiver, instance, businessKey, activity, activityName = activity, since } = candidate;
+    const earlierCopy = describeEarlierCopy(candidate, message);
     const deliver = {
       class: message.reason === "AMBIGUOUS" && !otherLink(message) && "main",
       click: () => deliverTo(message, receiver),
@@ -223,8 +226,7 @@ function showCandidates(message) {
         activityName && [" at ", el("b", {}, activityName)],
         since && [" since ", time(since)],
       ),
-      message.diagnosis.copies.some(({ instances }) => instances.includes(instance ?? "")) &&
-        el("p", { class: "trouble" }, "Has received the other message."),
+      earlierCopy && el("p", { class: "trouble" }, earlierCopy),
       el("p", { class: "quiet" }, el("small", {}, `Execution ${receiver}`)),
     );
   });

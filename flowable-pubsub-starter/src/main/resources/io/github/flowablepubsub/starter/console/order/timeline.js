@@ -2,6 +2,7 @@
 import { showAuditEntry } from "../components/audit-entry.js";
 import { el } from "../components/dom.js";
 import { badge } from "../components/elements.js";
+import { describeDropped } from "../diagnosis/dropped-steps.js";
 import { statusVerb } from "../text/labels.js";
 import { rowLink } from "../text/links.js";
 import { awaited, endingOf, ownKey } from "../text/names.js";
@@ -65,6 +66,8 @@ function showEntry(entry, order, entered) {
       ];
     case "STEP":
       return describeStep(entry, order);
+    case "DROPPED":
+      return el("span", { class: "trouble" }, describeDropped(entry, order));
     case "MISSED":
       return [
         el("b", {}, "The wait ended"),

@@ -8,7 +8,7 @@ import { answers, unfinishedMessages } from "../diagnosis/messages.js";
 import { alternativesOf } from "../diagnosis/order.js";
 import { rowLink } from "../text/links.js";
 import { ownKey } from "../text/names.js";
-import { time } from "../text/phrases.js";
+import { count, time } from "../text/phrases.js";
 
 /**
  * What the order needs in order to go on, and then the messages that it may get.
@@ -38,8 +38,15 @@ export function showWaiting(timeline, order, tokens) {
         ];
       }),
   );
-  /** @param {Wait} wait */
-  const showWait = (wait) => {
+  /** @param {Wait[]} same */
+  const showWaits = (same) => {
+    const [wait] = same;
+    const activities = new Set(
+      same.flatMap(({ activity }) => (activity ? order.activity(wait.instance, activity) : [])),
+    );
+    const [timer] = same
+      .flatMap(({ endingTimer }) => endingTimer ?? [])
+      .toSorted((a, b) => Date.parse(a.due) - Date.parse(b.due));
     const arrived = unfinished.find((message) => answers(message, wait));
     const token = tokens.find(({ subscription }) => subscription === wait.subscription);
     // Behind an event gateway, an entered message would take the instance from the message that has arrived.
@@ -53,17 +60,21 @@ export function showWaiting(timeline, order, tokens) {
       ? [rowLink(arrived.row, "Arrived"), " ", badge(arrived.state, arrived.reason), token && showTokenStatus(token)]
       : unanswered;
     return [
-      wait.activity && order.activity(wait.instance, wait.activity),
+      [
+        [...activities].join(", "),
+        same.length > 1 && el("span", { class: "quiet whole" }, ` (${count(same.length, "wait")})`),
+      ],
       order.link(wait.instance),
       [wait.event, ownKey(wait, order)],
       timeAndAge(wait.since),
-      [status, wait.endingTimer && el("p", { class: "timer" }, describeTimer(wait.endingTimer))],
+      [status, timer && el("p", { class: "timer" }, describeTimer(timer))],
     ];
   };
+  const groups = forOneMessage(waiting, tokens);
   const rows = [
-    ...waiting.filter(({ optional }) => !optional).map(showWait),
+    ...groups.filter(([{ optional }]) => !optional).map(showWaits),
     ...steps,
-    ...waiting.filter(({ optional }) => optional).map(showWait),
+    ...groups.filter(([{ optional }]) => optional).map(showWaits),
   ];
   return (
     rows.length > 0 && [
@@ -71,6 +82,21 @@ export function showWaiting(timeline, order, tokens) {
       table("Waiting now", ["Activity", "Process", "Waits for", "Since", "Status"], rows),
     ]
   );
+}
+
+/**
+ * Groups the waits of an instance that have the same event, key and status, such as a shipment's cancellation at each
+ * parcel. A double token keeps its own row and button, and so does a wait whose key is not known.
+ * @param {Wait[]} waiting
+ * @param {DoubleToken[]} tokens
+ */
+function forOneMessage(waiting, tokens) {
+  const groups = Map.groupBy(waiting, ({ subscription, instance, event, correlationKey, optional, overdue }) =>
+    correlationKey === undefined || tokens.some((token) => token.subscription === subscription)
+      ? subscription
+      : JSON.stringify([instance, event, correlationKey, optional, overdue]),
+  );
+  return [...groups.values()];
 }
 
 /**
