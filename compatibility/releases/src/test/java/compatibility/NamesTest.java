@@ -48,7 +48,7 @@ class NamesTest {
         List<String> names = probe(
                 Release.CURRENT,
                 "-Dspring.jackson.default-property-inclusion=non_empty",
-                "-Dspring.jackson.property-naming-strategy=UPPER_SNAKE_CASE",
+                "-Dspring.jackson.property-naming-strategy=SNAKE_CASE",
                 "-Dspring.jackson.json.write.write-numbers-as-strings=true",
                 "-Dmanagement.endpoints.jackson.isolated-json-mapper=false");
 

@@ -56,8 +56,8 @@ class JsonSettingsTest {
     private static final List<String> SETTINGS = List.of(
             "--spring.jackson.default-property-inclusion=non_empty",
             "--spring.jackson2.default-property-inclusion=non_empty",
-            "--spring.jackson.property-naming-strategy=UPPER_SNAKE_CASE",
-            "--spring.jackson2.property-naming-strategy=UPPER_SNAKE_CASE",
+            "--spring.jackson.property-naming-strategy=SNAKE_CASE",
+            "--spring.jackson2.property-naming-strategy=SNAKE_CASE",
             "--spring.jackson.generator.write-numbers-as-strings=true",
             "--spring.jackson2.generator.write-numbers-as-strings=true",
             "--spring.jackson.json.write.write-numbers-as-strings=true");

@@ -83,13 +83,15 @@ public class InboxEndpoint {
      */
     @ReadOperation
     public Object readOther(
-            Call call, @Selector String folder, @Selector(match = Selector.Match.ALL_REMAINING) String[] path) {
-        if (path.length == 0 && InboxConsole.isPage(folder)) {
+            Call call, @Selector String folder, @Selector(match = Selector.Match.ALL_REMAINING) String[] rest) {
+        // WebFlux repeats the first segment among the remaining ones. No path of ours begins with two equal segments.
+        List<String> path = rest.length > 0 && rest[0].equals(folder) ? List.of(rest) : Lists.asList(folder, rest);
+        if (path.size() == 1 && InboxConsole.isPage(folder)) {
             return InboxConsole.redirect();
-        } else if (path.length == 1) {
-            return readItem(call, folder, path[0]);
+        } else if (path.size() == 2) {
+            return readItem(call, folder, path.get(1));
         }
-        Object file = InboxConsole.hashedFile(Lists.asList(folder, path));
+        Object file = InboxConsole.hashedFile(path);
         return file == null ? Responses.problem(WebEndpointResponse.STATUS_NOT_FOUND, "There is no such route") : file;
     }
 
