@@ -153,6 +153,14 @@ public final class PubSubRuntime implements EngineLifecycleListener {
         return node.relay.failure();
     }
 
+    /**
+     * Returns a warning with its fix if Flowable's own commands run without a transaction, as when the engine's
+     * transaction manager serves another data source. Never blocks.
+     */
+    public Optional<String> transactionWarning() {
+        return warnings.transactionWarning();
+    }
+
     /** Returns the deliveries that are stuck on this node, longest first. Never blocks. */
     public List<StuckDelivery> stuckDeliveries() {
         return node.delivery.running().stuck();
