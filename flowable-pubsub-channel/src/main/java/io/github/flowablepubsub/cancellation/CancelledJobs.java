@@ -5,6 +5,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.cancellation.JobChanges.Work;
 import io.github.flowablepubsub.channel.PubSubOutboundChannelModel;
 import io.github.flowablepubsub.correlation.CurrentDelivery;
+import io.github.flowablepubsub.definitions.StoredProcesses;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.publisher.SendJobs;
 import io.github.flowablepubsub.publisher.SendTasks;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.SendEventServiceTask;
-import org.flowable.common.engine.api.FlowableObjectNotFoundException;
 import org.flowable.common.engine.api.delegate.event.AbstractFlowableEventListener;
 import org.flowable.common.engine.api.delegate.event.FlowableEngineEventType;
 import org.flowable.common.engine.api.delegate.event.FlowableEntityEvent;
@@ -32,7 +32,6 @@ import org.flowable.engine.impl.jobexecutor.AsyncLeaveJobHandler;
 import org.flowable.engine.impl.jobexecutor.AsyncTriggerJobHandler;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntityImpl;
 import org.flowable.engine.impl.util.CommandContextUtil;
-import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.flowable.engine.migration.ProcessInstanceMigrationCallback;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.eventregistry.model.ChannelModel;
@@ -145,12 +144,7 @@ public final class CancelledJobs extends AbstractFlowableEventListener {
     }
 
     private static Optional<FlowElement> element(String definition, String id) {
-        try {
-            return Optional.ofNullable(
-                    ProcessDefinitionUtil.getProcess(definition).getFlowElement(id, true));
-        } catch (FlowableObjectNotFoundException e) {
-            return Optional.empty();
-        }
+        return StoredProcesses.process(definition).map(process -> process.getFlowElement(id, true));
     }
 
     /**

@@ -3,6 +3,8 @@ package io.github.flowablepubsub.channel;
 import io.github.flowablepubsub.Internal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.flowable.common.engine.api.FlowableIllegalArgumentException;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
@@ -73,6 +75,11 @@ public record PubSubChannelValidator(@Nullable ChannelConfigReader reader) imple
             channel.disable("the plugin is switched off");
             return;
         }
+        Optional<String> unreadable = BrokenFiles.problemOf(channel.file());
+        if (unreadable.isPresent() && isDeployedBefore()) {
+            channel.disable(unreadable.get());
+            return;
+        }
         try {
             channel.readWith(reader);
         } catch (FlowableIllegalArgumentException e) {
@@ -85,6 +92,8 @@ public record PubSubChannelValidator(@Nullable ChannelConfigReader reader) imple
 
     /** A channel of this plugin, inbound or outbound. */
     interface PubSubChannelModel {
+
+        Map<String, @Nullable Object> file();
 
         /** Validates the channel's file, and keeps the resulting configuration. */
         void readWith(ChannelConfigReader reader);

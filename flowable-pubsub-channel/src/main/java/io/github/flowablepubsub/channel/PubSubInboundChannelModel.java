@@ -66,6 +66,7 @@ public class PubSubInboundChannelModel extends InboundChannelModel implements Pu
 
     /** Returns the file's content with placeholders unresolved. Flowable compares it to detect a changed channel. */
     @JsonValue
+    @Override
     public Map<String, @Nullable Object> file() {
         return file;
     }

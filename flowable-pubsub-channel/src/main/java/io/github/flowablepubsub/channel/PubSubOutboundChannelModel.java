@@ -33,6 +33,7 @@ public class PubSubOutboundChannelModel extends OutboundChannelModel implements 
 
     /** Returns the file's content with placeholders unresolved. Flowable compares it to detect a changed channel. */
     @JsonValue
+    @Override
     public Map<String, @Nullable Object> file() {
         return file;
     }

@@ -2,10 +2,12 @@ package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
+import io.github.flowablepubsub.definitions.StoredCases;
 import io.github.flowablepubsub.store.Triggered;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.flowable.cmmn.api.repository.CaseDefinition;
 import org.flowable.cmmn.api.runtime.CaseInstance;
 import org.flowable.cmmn.api.runtime.CaseInstanceBuilder;
 import org.flowable.cmmn.api.runtime.CaseInstanceQuery;
@@ -67,7 +69,9 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
     }
 
     static String definitionKey(String caseDefinitionId) {
-        return CaseDefinitionUtil.getCaseDefinition(caseDefinitionId).getKey();
+        return StoredCases.definition(caseDefinitionId)
+                .map(CaseDefinition::getKey)
+                .orElse(caseDefinitionId);
     }
 
     /**

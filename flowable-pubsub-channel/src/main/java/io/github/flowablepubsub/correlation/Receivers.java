@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.definitions.StoredProcesses;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.EngineMapper;
@@ -35,6 +36,7 @@ import org.flowable.engine.impl.persistence.entity.ExecutionEntityImpl;
 import org.flowable.engine.impl.persistence.entity.ProcessDefinitionEntity;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.engine.impl.util.ProcessDefinitionUtil;
+import org.flowable.engine.repository.ProcessDefinition;
 import org.flowable.engine.runtime.ProcessInstanceBuilder;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
@@ -192,7 +194,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         }
         return isCase(subscription)
                 ? CmmnReceivers.definitionKey(id)
-                : ProcessDefinitionUtil.getProcessDefinition(id).getKey();
+                : StoredProcesses.definition(id).map(ProcessDefinition::getKey).orElse(id);
     }
 
     /**
@@ -243,7 +245,9 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         if (isCase(subscription) || definition == null || subscription.getActivityId() == null) {
             return null;
         }
-        return ProcessDefinitionUtil.getProcess(definition).getFlowElement(subscription.getActivityId(), true);
+        return StoredProcesses.process(definition)
+                .map(process -> process.getFlowElement(subscription.getActivityId(), true))
+                .orElse(null);
     }
 
     private @Nullable String businessKey(EventSubscription waiting, String instanceId) {

@@ -1,12 +1,14 @@
 package io.github.flowablepubsub.deployments;
 
 import io.github.flowablepubsub.definitions.LatestDefinitions;
+import io.github.flowablepubsub.definitions.StoredCases;
 import io.github.flowablepubsub.modelcheck.CmmnModels;
 import io.github.flowablepubsub.modelcheck.FileKind;
 import io.github.flowablepubsub.modelcheck.Model;
 import io.github.flowablepubsub.modelcheck.Origin;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -23,9 +25,8 @@ final class CaseDefinitions {
 
     static List<Definition<Model>> latest(Object engine) {
         CmmnEngineConfiguration cmmn = (CmmnEngineConfiguration) engine;
-        CmmnRepositoryService repository = cmmn.getCmmnRepositoryService();
         return LatestDefinitions.all(cmmn, Kind.CASE).stream()
-                .map(found -> Definition.of(FileKind.MODEL, found, origin -> model(repository, found.id(), origin)))
+                .map(found -> Definition.of(FileKind.MODEL, found, origin -> model(cmmn, found.id(), origin)))
                 .toList();
     }
 
@@ -34,7 +35,7 @@ final class CaseDefinitions {
         CmmnEngineConfiguration cmmn = (CmmnEngineConfiguration) engine;
         CmmnRepositoryService repository = cmmn.getCmmnRepositoryService();
         return repository.createCaseDefinitionQuery().list().stream()
-                .map(found -> definition(repository, found))
+                .map(found -> definition(cmmn, found))
                 .filter(older -> !latest.contains(older.version()) && wanted.test(older.origin()))
                 .filter(older -> cmmn.getCmmnRuntimeService()
                                 .createCaseInstanceQuery()
@@ -46,10 +47,11 @@ final class CaseDefinitions {
 
     /** Returns the case definitions that are still deployed, but were removed from the latest version of their file. */
     static Set<Origin> dropped(Object engine) {
-        CmmnRepositoryService repository = ((CmmnEngineConfiguration) engine).getCmmnRepositoryService();
+        CmmnEngineConfiguration cmmn = (CmmnEngineConfiguration) engine;
+        CmmnRepositoryService repository = cmmn.getCmmnRepositoryService();
         List<ModelVersion> versions = repository.createCaseDefinitionQuery().list().stream()
                 .map(found -> new ModelVersion(
-                        definition(repository, found).origin(),
+                        definition(cmmn, found).origin(),
                         found.getVersion(),
                         found.getResourceName(),
                         found.getDeploymentId()))
@@ -57,16 +59,18 @@ final class CaseDefinitions {
         return ModelVersion.dropped(versions, repository.createDeploymentQuery().list());
     }
 
-    private static Definition<Model> definition(CmmnRepositoryService repository, CaseDefinition found) {
+    private static Definition<Model> definition(CmmnEngineConfiguration cmmn, CaseDefinition found) {
         return new Definition<>(
                 FileKind.MODEL,
                 found.getId(),
                 Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
-                origin -> model(repository, found.getId(), origin));
+                origin -> model(cmmn, found.getId(), origin));
     }
 
-    private static Model model(CmmnRepositoryService repository, String id, Origin origin) {
-        return CmmnModels.of(origin, repository.getCmmnModel(id).getCaseById(origin.key()));
+    private static Optional<Model> model(CmmnEngineConfiguration cmmn, String id, Origin origin) {
+        return cmmn.getCommandExecutor()
+                .execute(command -> StoredCases.model(id))
+                .map(model -> CmmnModels.of(origin, model));
     }
 
     static void changeDeployers(Object engine, UnaryOperator<List<EngineDeployer>> change) {

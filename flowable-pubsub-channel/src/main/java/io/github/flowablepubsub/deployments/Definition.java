@@ -4,6 +4,7 @@ import io.github.flowablepubsub.modelcheck.FileKind;
 import io.github.flowablepubsub.modelcheck.Origin;
 import io.github.flowablepubsub.store.StoredDefinition;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -11,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  * One version of a deployed process, case, event or channel, not yet parsed.
  *
  * @param id changes with each deployment
- * @param parser loads the definition through its engine
+ * @param parser reads the definition; returns empty if it can't be read, or has been deleted
  * @param <T> the type of the parsed definition
  */
-record Definition<T>(FileKind kind, String id, Origin origin, Function<Origin, T> parser) {
+record Definition<T>(FileKind kind, String id, Origin origin, Function<Origin, Optional<T>> parser) {
 
     /** Identifies one version of a definition across all engines. */
     record Version(FileKind kind, String id) {}
 
-    static <T> Definition<T> of(FileKind kind, StoredDefinition stored, Function<Origin, T> parser) {
+    static <T> Definition<T> of(FileKind kind, StoredDefinition stored, Function<Origin, Optional<T>> parser) {
         return new Definition<>(kind, stored.id(), origin(stored.resource(), stored.tenantId(), stored.key()), parser);
     }
 

@@ -6,6 +6,9 @@ import com.google.common.collect.Sets;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.DeployedChannels;
 import io.github.flowablepubsub.definitions.LatestDefinitions;
+import io.github.flowablepubsub.definitions.StoredEvents;
+import io.github.flowablepubsub.definitions.StoredProcesses;
+import io.github.flowablepubsub.definitions.UnreadableDefinitions;
 import io.github.flowablepubsub.deployments.Definition.Version;
 import io.github.flowablepubsub.modelcheck.BpmnModels;
 import io.github.flowablepubsub.modelcheck.ChannelFile;
@@ -18,8 +21,6 @@ import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.StoredDefinition;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;
 import io.github.flowablepubsub.support.Texts;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,15 +34,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.flowable.bpmn.model.BpmnModel;
-import org.flowable.common.engine.api.FlowableObjectNotFoundException;
 import org.flowable.common.engine.api.scope.ScopeTypes;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
-import org.flowable.common.engine.impl.util.IoUtil;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.repository.ProcessDefinition;
-import org.flowable.eventregistry.api.EventRepositoryService;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.eventregistry.model.ChannelModel;
 import org.flowable.eventsubscription.api.EventSubscriptionQuery;
@@ -116,35 +113,28 @@ final class DefinitionReader {
                 origin -> process(found.getId(), origin));
     }
 
-    private Model process(String id, Origin origin) {
-        BpmnModel file = engine.getRepositoryService().getBpmnModel(id);
-        return BpmnModels.of(origin, file.getProcessById(origin.key()), file.getSignals());
+    private Optional<Model> process(String id, Origin origin) {
+        return engine.getCommandExecutor()
+                .execute(command -> StoredProcesses.file(id))
+                .map(file -> BpmnModels.of(origin, file.getProcessById(origin.key()), file.getSignals()));
     }
 
     private @Nullable Object cmmnEngine() {
         return engine.getEngineConfigurations().get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
     }
 
-    /**
-     * Parses an event file directly. Loading the event through Flowable would also start the other channels of its
-     * deployment on this node.
-     */
-    private EventFile event(StoredDefinition definition, Origin origin) {
-        String file = text(registry.getEventRepositoryService().getEventDefinitionResource(definition.id()));
-        return new EventFile(origin, registry.getEventJsonConverter().convertToEventModel(file));
+    private Optional<EventFile> event(StoredDefinition definition, Origin origin) {
+        return StoredEvents.model(registry, definition).map(model -> new EventFile(origin, model));
     }
 
-    private ChannelFile channel(StoredDefinition definition, Origin origin) {
-        EventRepositoryService repository = registry.getEventRepositoryService();
-        ChannelModel model = DeployedChannels.isPubSub(definition)
-                ? repository.getChannelModelById(definition.id())
-                : registry.getChannelJsonConverter()
-                        .convertToChannelModel(text(repository.getChannelDefinitionResource(definition.id())));
-        return ChannelFile.of(origin, model);
-    }
-
-    private static String text(InputStream resource) {
-        return new String(IoUtil.readInputStream(resource, "definition"), StandardCharsets.UTF_8);
+    /** Parses the file of another type of channel directly, because loading it through Flowable would start it. */
+    private Optional<ChannelFile> channel(StoredDefinition definition, Origin origin) {
+        Supplier<ChannelModel> parser = DeployedChannels.isPubSub(definition)
+                ? () -> registry.getEventRepositoryService().getChannelModelById(definition.id())
+                : () -> registry.getChannelJsonConverter()
+                        .convertToChannelModel(StoredEvents.file(registry, definition));
+        return UnreadableDefinitions.read(registry, Kind.CHANNEL, definition.id(), parser)
+                .map(model -> ChannelFile.of(origin, model));
     }
 
     /**
@@ -164,6 +154,10 @@ final class DefinitionReader {
         return new Deployed(
                 models,
                 events,
+                listing.events().stream()
+                        .filter(event -> parse(event).isEmpty())
+                        .map(Definition::origin)
+                        .toList(),
                 channels,
                 this::fallbackTenant,
                 receivedElsewhere(channels, models, listing),
@@ -204,25 +198,19 @@ final class DefinitionReader {
 
     @SuppressWarnings("unchecked") // a version always has the same parser
     private <T> Optional<T> parse(Definition<T> definition) {
-        return (Optional<T>) parsed.computeIfAbsent(definition.version(), version -> {
-            try {
-                return Optional.of(definition.parser().apply(definition.origin()));
-            } catch (RuntimeException | StackOverflowError | LinkageError e) {
-                if (e instanceof RuntimeException failure && DatabaseFailures.isDatabasesFault(failure)) {
-                    throw failure;
-                } else if (definition.kind() == FileKind.MODEL && !(e instanceof FlowableObjectNotFoundException)) {
+        return (Optional<T>) parsed.computeIfAbsent(definition.version(), version -> analyze(definition));
+    }
+
+    /** A model that Flowable reads can still be too much for the check, such as one that overflows the stack. */
+    private static <T> Optional<T> analyze(Definition<T> definition) {
+        return UnreadableDefinitions.attempt(() -> definition.parser().apply(definition.origin()), failure -> {
                     log.warn(
                             "Can't check the model {}: {}",
                             Texts.printable(definition.origin().file()),
-                            DatabaseFailures.summary(e));
-                }
-                log.debug(
-                        "The model check leaves out {}, which is undeployed or can't be parsed",
-                        definition.origin(),
-                        e);
-                return Optional.empty();
-            }
-        });
+                            DatabaseFailures.summary(failure));
+                    log.debug("The model check leaves out {}", definition.origin(), failure);
+                })
+                .flatMap(model -> model);
     }
 
     private String fallbackTenant(String tenantId, String key) {

@@ -1,16 +1,20 @@
 package io.github.flowablepubsub.deployments;
 
+import io.github.flowablepubsub.definitions.UnreadableDefinitions;
 import io.github.flowablepubsub.deployments.Definition.Version;
 import io.github.flowablepubsub.modelcheck.BpmnModels;
 import io.github.flowablepubsub.modelcheck.FileKind;
 import io.github.flowablepubsub.modelcheck.Model;
 import io.github.flowablepubsub.modelcheck.Origin;
+import io.github.flowablepubsub.store.StoredDefinition.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.flowable.bpmn.converter.BpmnXMLConverter;
 import org.flowable.bpmn.model.BpmnModel;
+import org.flowable.common.engine.api.io.InputStreamProvider;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
@@ -36,7 +40,8 @@ final class OlderVersions {
                     FileKind.MODEL,
                     found.getId(),
                     Definition.origin(found.getResourceName(), found.getTenantId(), found.getKey()),
-                    origin -> BpmnModels.of(origin, parse(repository, found).getProcessById(found.getKey())));
+                    origin -> parse(engine, found)
+                            .map(file -> BpmnModels.of(origin, file.getProcessById(found.getKey()))));
             if (!latest.contains(process.version()) && wanted.test(process.origin())) {
                 inUse.add(process);
             }
@@ -65,11 +70,11 @@ final class OlderVersions {
      * Parses only the process's BPMN file, whereas Flowable would parse and cache the whole deployment. References to
      * BPMN messages stay unresolved, so use the result only for checks about event registry events.
      */
-    private static BpmnModel parse(RepositoryService repository, ProcessDefinition process) {
-        return new BpmnXMLConverter()
-                .convertToBpmnModel(
-                        () -> repository.getResourceAsStream(process.getDeploymentId(), process.getResourceName()),
-                        false,
-                        true);
+    private static Optional<BpmnModel> parse(ProcessEngineConfigurationImpl engine, ProcessDefinition process) {
+        RepositoryService repository = engine.getRepositoryService();
+        InputStreamProvider file =
+                () -> repository.getResourceAsStream(process.getDeploymentId(), process.getResourceName());
+        return UnreadableDefinitions.read(engine, Kind.PROCESS, process.getId(), () -> new BpmnXMLConverter()
+                .convertToBpmnModel(file, false, true, engine.getXmlEncoding()));
     }
 }

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.diagram;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.definitions.StoredProcesses;
 import io.github.flowablepubsub.operations.Diagram;
 import io.github.flowablepubsub.store.InboxSession;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.Gateway;
 import org.flowable.bpmn.model.GraphicInfo;
+import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.StartEvent;
 import org.flowable.bpmn.model.SubProcess;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
@@ -39,15 +41,19 @@ public final class DiagramReader {
         this.tokens = tokens;
     }
 
-    /** Reads the diagram of a running instance; empty if it has no layout. Needs a command context. */
+    /** Reads the diagram of a running instance; empty if its model has no layout, or can't be read. Needs a command context. */
     public static Optional<Diagram> read(InboxSession session, String instanceId) {
         ExecutionEntity instance =
                 CommandContextUtil.getExecutionEntityManager().findById(instanceId);
         if (instance == null) {
             return Optional.empty();
         }
+        Process process =
+                StoredProcesses.process(instance.getProcessDefinitionId()).orElse(null);
+        if (process == null) {
+            return Optional.empty();
+        }
         Map<String, Long> tokens = ProgressReader.byActivity(session.progress().executions(instanceId));
-        var process = ProcessDefinitionUtil.getProcess(instance.getProcessDefinitionId());
         DiagramReader reader =
                 new DiagramReader(ProcessDefinitionUtil.getBpmnModel(instance.getProcessDefinitionId()), tokens);
         process.getLanes().forEach(lane -> reader.addShape(lane.getId(), lane.getName(), Diagram.Kind.CONTAINER));

@@ -69,7 +69,7 @@ public final class ProgressReader {
 
     /**
      * Reads an instance's progress. Returns empty if the engine knows no such process instance, or its definition was
-     * deleted.
+     * deleted or can't be read.
      */
     public static Optional<Progress> read(InboxSession session, ChannelRegistry channels, String instance) {
         return instances(session, List.of(instance)).values().stream()

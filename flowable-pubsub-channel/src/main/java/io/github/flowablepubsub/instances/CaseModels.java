@@ -1,13 +1,12 @@
 package io.github.flowablepubsub.instances;
 
 import com.google.common.base.Strings;
+import io.github.flowablepubsub.definitions.StoredCases;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.flowable.cmmn.api.CmmnRepositoryService;
 import org.flowable.cmmn.api.repository.CaseDefinition;
-import org.flowable.cmmn.engine.impl.util.CommandContextUtil;
 import org.flowable.cmmn.model.Case;
 import org.flowable.cmmn.model.CaseTask;
 import org.flowable.cmmn.model.ExtensionElement;
@@ -21,15 +20,14 @@ final class CaseModels {
 
     private CaseModels() {}
 
-    /** Returns what a case definition receives, sends and calls; empty if no case definition has this id. */
+    /** Returns what a case definition receives, sends and calls; empty if it can't be read, or no case has this id. */
     static Optional<ModelOutline> outline(String id) {
-        CaseDefinition definition =
-                repository().createCaseDefinitionQuery().caseDefinitionId(id).singleResult();
-        if (definition == null) {
-            return Optional.empty();
-        }
-        Case model = repository().getCmmnModel(id).getCaseById(definition.getKey());
-        return Optional.of(new ModelOutline(
+        return StoredCases.definition(id)
+                .flatMap(definition -> StoredCases.model(id).map(model -> outline(definition, model)));
+    }
+
+    private static ModelOutline outline(CaseDefinition definition, Case model) {
+        return new ModelOutline(
                 null,
                 Strings.nullToEmpty(definition.getTenantId()),
                 given(Stream.concat(
@@ -45,11 +43,7 @@ final class CaseModels {
                                         : task.getProcess().getExternalRef(),
                                 task.getProcessRefExpression()))),
                 given(items(model, CaseTask.class)
-                        .flatMap(task -> Stream.of(task.getCaseRef(), task.getCaseRefExpression())))));
-    }
-
-    private static CmmnRepositoryService repository() {
-        return CommandContextUtil.getCmmnEngineConfiguration().getCmmnRepositoryService();
+                        .flatMap(task -> Stream.of(task.getCaseRef(), task.getCaseRefExpression()))));
     }
 
     private static <T extends PlanItemDefinition> Stream<T> items(Case model, Class<T> type) {

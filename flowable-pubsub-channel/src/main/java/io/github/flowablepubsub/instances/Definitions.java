@@ -2,6 +2,7 @@ package io.github.flowablepubsub.instances;
 
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.definitions.StoredProcesses;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.DefinitionRow;
 import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
@@ -14,8 +15,6 @@ import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.SequenceFlow;
-import org.flowable.common.engine.api.FlowableObjectNotFoundException;
-import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up models and their names, within a transaction. */
@@ -40,15 +39,9 @@ public final class Definitions {
         return rows;
     }
 
-    /** Returns a definition's process; empty for a case, and for a deleted definition whose history was kept. */
+    /** Returns a definition's process; empty for a case, and for a definition that was deleted or can't be read. */
     public Optional<Process> process(String definition) {
-        return processes.computeIfAbsent(definition, id -> {
-            try {
-                return Optional.of(ProcessDefinitionUtil.getProcess(id));
-            } catch (FlowableObjectNotFoundException e) {
-                return Optional.empty();
-            }
-        });
+        return processes.computeIfAbsent(definition, StoredProcesses::process);
     }
 
     public Optional<FlowElement> element(String definition, String id) {

@@ -5,6 +5,8 @@ import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.definitions.LatestDefinitions;
+import io.github.flowablepubsub.definitions.StoredProcesses;
+import io.github.flowablepubsub.definitions.UnreadableDefinitions;
 import io.github.flowablepubsub.publisher.SendTasks;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
@@ -25,8 +27,9 @@ import org.flowable.bpmn.model.CaseServiceTask;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.SendEventServiceTask;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.impl.util.CommandContextUtil;
-import org.flowable.engine.impl.util.ProcessDefinitionUtil;
+import org.flowable.engine.repository.ProcessDefinition;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out which process and case definitions use a Pub/Sub channel, within a transaction. */
@@ -72,12 +75,23 @@ final class PubSubProcesses {
     }
 
     private boolean usesChannel(String id, Set<String> seen) {
-        ModelOutline model = seen.add(id) ? outline(id).orElse(null) : null;
-        return model != null
-                && (receives(model)
-                        || model.channelKeys().stream()
-                                .anyMatch(keys -> !sends.channels(keys).isEmpty())
-                        || called(model).anyMatch(called -> usesChannel(called, seen)));
+        if (!seen.add(id)) {
+            return false;
+        }
+        ModelOutline model = outline(id).orElse(null);
+        if (model == null) {
+            return isUnreadable(id); // it may use a channel, and its instances are stuck in any case
+        }
+        return receives(model)
+                || model.channelKeys().stream()
+                        .anyMatch(keys -> !sends.channels(keys).isEmpty())
+                || called(model).anyMatch(called -> usesChannel(called, seen));
+    }
+
+    private static boolean isUnreadable(String id) {
+        ProcessEngineConfigurationImpl engine = CommandContextUtil.getProcessEngineConfiguration();
+        return Stream.of(Kind.PROCESS, Kind.CASE).anyMatch(kind -> UnreadableDefinitions.problem(engine, kind, id)
+                .isPresent());
     }
 
     /** A look-up may trigger any model. Assuming that it does keeps a failed step after a delivery from going unseen. */
@@ -105,8 +119,9 @@ final class PubSubProcesses {
     private static ModelOutline outline(String id, Process process) {
         return new ModelOutline(
                 process.getId(),
-                Strings.nullToEmpty(
-                        ProcessDefinitionUtil.getProcessDefinition(id).getTenantId()),
+                StoredProcesses.definition(id)
+                        .map(ProcessDefinition::getTenantId)
+                        .orElse(""),
                 values(process, FlowNode.class, PubSubProcesses::receivedEvent),
                 values(process, SendEventServiceTask.class, SendTasks::channelKeys),
                 values(process, CallActivity.class, CallActivity::getCalledElement),

@@ -14,15 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.flowable.bpmn.exceptions.XMLException;
 import org.flowable.bpmn.model.AdhocSubProcess;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.ParallelGateway;
 import org.flowable.bpmn.model.SubProcess;
-import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the stranded process instances, within a transaction: in their process or in a sub-process, no token is left, or
@@ -32,8 +28,6 @@ import org.slf4j.LoggerFactory;
 @Internal
 public final class StrandedQuery {
     /** Applications may filter on this name. */
-    private static final Logger log = LoggerFactory.getLogger("io.github.flowablepubsub.instances.EmptyScopeQuery");
-
     private static final int MAX_SCOPES = 10_000;
 
     private StrandedQuery() {}
@@ -88,7 +82,8 @@ public final class StrandedQuery {
         List<String> boundaryEvents = new ArrayList<>();
         List<String> joins = new ArrayList<>();
         for (ModelPlace row : session.progress().subProcessesAndInactivePlaces(instances)) {
-            FlowElement element = elementOf(row, definitions);
+            FlowElement element =
+                    definitions.element(row.definition(), row.activity()).orElse(null);
             String key = row.definition() + "|" + row.activity();
             // An ad-hoc sub-process is empty until someone chooses an activity.
             if (element instanceof SubProcess subProcess && !(element instanceof AdhocSubProcess)) {
@@ -101,15 +96,5 @@ public final class StrandedQuery {
         return session.progress()
                 .strandedScopes(
                         instances, skipped, subProcesses, boundaryEvents, joins, WaitQuery.hasCases(), MAX_SCOPES);
-    }
-
-    /** One unreadable model of the application must not hide the stuck instances of all others. */
-    private static @Nullable FlowElement elementOf(ModelPlace row, Definitions definitions) {
-        try {
-            return definitions.element(row.definition(), row.activity()).orElse(null);
-        } catch (FlowableException | XMLException e) {
-            log.debug("Can't read the model {}, so its sub-processes and joins are not checked", row.definition(), e);
-            return null;
-        }
     }
 }

@@ -25,6 +25,7 @@ public final class Deployed {
     private final List<Model> models;
     private final List<ChannelFile> channels;
     private final Map<String, List<EventFile>> events;
+    private final List<Origin> unreadableEvents;
     private final BinaryOperator<String> fallback;
     private final Set<String> receivedElsewhere;
     private final boolean hasAppConsumers;
@@ -34,6 +35,7 @@ public final class Deployed {
     /**
      * Indexes the definitions.
      *
+     * @param unreadableEvents the events that are deployed, but missing in {@code events}
      * @param fallback given a tenant and a definition's key, returns the tenant whose definition is used if the given
      *     tenant has none; the same tenant if there is no fallback
      * @param receivedElsewhere the events that an older version's instance may receive
@@ -44,6 +46,7 @@ public final class Deployed {
     public Deployed(
             List<Model> models,
             List<EventFile> events,
+            List<Origin> unreadableEvents,
             List<ChannelFile> channels,
             BinaryOperator<String> fallback,
             Set<String> receivedElsewhere,
@@ -52,6 +55,7 @@ public final class Deployed {
         this.models = List.copyOf(models);
         this.channels = List.copyOf(channels);
         this.events = events.stream().collect(Collectors.groupingBy(EventFile::key, TreeMap::new, Collectors.toList()));
+        this.unreadableEvents = List.copyOf(unreadableEvents);
         this.fallback = fallback;
         this.receivedElsewhere = Set.copyOf(receivedElsewhere);
         this.hasAppConsumers = hasAppConsumers;
@@ -61,6 +65,19 @@ public final class Deployed {
                 .filter(Sender::systemChannel)
                 .map(Sender::eventType)
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns these definitions with an event without fields for each unreadable one; empty if there is none. */
+    Optional<Deployed> withBlankEvents() {
+        if (unreadableEvents.isEmpty()) {
+            return Optional.empty();
+        }
+        List<EventFile> all = Stream.concat(
+                        events.values().stream().flatMap(List::stream),
+                        unreadableEvents.stream().map(EventFile::blank))
+                .toList();
+        return Optional.of(
+                new Deployed(models, all, List.of(), channels, fallback, receivedElsewhere, hasAppConsumers, dropped));
     }
 
     List<Model> models() {

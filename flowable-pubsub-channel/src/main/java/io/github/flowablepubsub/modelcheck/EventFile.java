@@ -9,6 +9,12 @@ import org.flowable.eventregistry.model.EventPayload;
 @Internal
 public record EventFile(Origin origin, EventModel model) {
 
+    static EventFile blank(Origin origin) {
+        EventModel model = new EventModel();
+        model.setKey(origin.key());
+        return new EventFile(origin, model);
+    }
+
     String key() {
         return origin.key();
     }

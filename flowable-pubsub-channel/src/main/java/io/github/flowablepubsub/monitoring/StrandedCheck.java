@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,23 +66,13 @@ final class StrandedCheck implements Check<StrandedCheck.Result> {
         }
         Map<String, String> names = transactions.call(
                 session -> Definitions.names(session, Lists.transform(scopes, StrandedScope::definition)));
-        Map<String, String> keys = correlationKeys(Lists.transform(scopes, StrandedScope::instance));
+        Map<String, String> keys = transactions.call(session -> new InstanceKeys(session.instances(), channels)
+                .keysByInstance(Lists.transform(scopes, StrandedScope::instance)));
         return scopes.stream()
                 .map(scope -> new StrandedInstance(
                         scope.instance(),
                         names.getOrDefault(scope.definition(), scope.definition()),
                         scope.businessKey() == null ? keys.get(scope.instance()) : scope.businessKey()))
                 .toList();
-    }
-
-    /** The keys are only shown, so an unreadable event definition must not keep the instances from being reported. */
-    private Map<String, String> correlationKeys(List<String> instances) {
-        try {
-            return transactions.call(
-                    session -> new InstanceKeys(session.instances(), channels).keysByInstance(instances));
-        } catch (FlowableException e) {
-            log.debug("Can't read the correlation keys of the stranded instances", e);
-            return Map.of();
-        }
     }
 }

@@ -15,6 +15,7 @@ import io.github.flowablepubsub.reading.JsonMessageWriter;
 import io.github.flowablepubsub.reading.Location;
 import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.Source;
+import io.github.flowablepubsub.reading.UnreadableException;
 import io.github.flowablepubsub.support.DurationText;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
@@ -64,10 +65,15 @@ record MessageDrafts(EventDefinitions definitions) {
                 chosen == null && channels.size() > 1 && likeliestFirst.compare(channel, channels.get(1)) == 0;
         ChannelConfig config = channel.config();
         String event = awaited.eventOn(channel);
-        EventModel model = definitions.modelOf(new EventInstanceImpl(event, List.of(), awaited.tenant()));
+        EventModel model = null;
+        String whyNoModel = "No event definition has the key " + Texts.printable(event);
+        try {
+            model = definitions.modelOf(new EventInstanceImpl(event, List.of(), awaited.tenant()));
+        } catch (UnreadableException e) {
+            whyNoModel = String.valueOf(e.getMessage());
+        }
         String id = draftIds.of(config.equivalentEvents(event), model == null ? null : wholeKey(awaited, model));
-        String problem =
-                model == null ? "No event definition has the key " + Texts.printable(event) : whyNoBody(channel);
+        String problem = model == null ? whyNoModel : whyNoBody(channel);
         String late = ifRealMessageComes(channel, event);
         if (model == null || problem != null) {
             return new MessageDraft(id, channel.id(), ids, event, List.of(), "", Map.of(), problem, late, guessed);

@@ -2,23 +2,23 @@ package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.definitions.LatestDefinitions;
+import io.github.flowablepubsub.definitions.StoredEvents;
+import io.github.flowablepubsub.definitions.UnreadableDefinitions;
+import io.github.flowablepubsub.reading.UnreadableException;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.StoredDefinition;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;
-import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.flowable.common.engine.api.scope.ScopeTypes;
 import org.flowable.eventregistry.api.EventDeployment;
-import org.flowable.eventregistry.api.EventRepositoryService;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
-import org.flowable.eventregistry.impl.persistence.entity.EventResourceEntity;
 import org.flowable.eventregistry.model.EventModel;
 import org.jspecify.annotations.Nullable;
 
@@ -51,13 +51,13 @@ public final class EventDefinitions {
 
     private record Answer(Known known, long asked, long refreshes) {}
 
-    private record Listing(Map<String, EventModel> byId, long asked, long refreshes) {}
+    private record Listing(List<EventModel> models, long asked, long refreshes) {}
 
     private final EventRegistryEngineConfiguration registry;
     private final Map<Event, Answer> answers = new ConcurrentHashMap<>();
     private final AtomicLong refreshes = new AtomicLong();
     private final AtomicLong changes = new AtomicLong();
-    private volatile Listing listing = new Listing(Map.of(), 0, -1);
+    private volatile Listing listing = new Listing(List.of(), 0, -1);
 
     public EventDefinitions(EventRegistryEngineConfiguration registry) {
         this.registry = registry;
@@ -70,7 +70,7 @@ public final class EventDefinitions {
     }
 
     /**
-     * Returns the latest definition of each event, in all tenants.
+     * Returns the latest definition of each event, in all tenants, without those that can't be read.
      *
      * @throws DefinitionsUnavailableException if the database fails
      */
@@ -80,34 +80,19 @@ public final class EventDefinitions {
         Listing current = listing;
         if (current.refreshes() != refreshed || now - current.asked() >= HOLDS) {
             try {
-                current = new Listing(list(current.byId()), now, refreshed);
+                current = new Listing(list(), now, refreshed);
             } catch (RuntimeException e) {
                 throw DatabaseFailures.isDatabasesFault(e) ? new DefinitionsUnavailableException(e) : e;
             }
             listing = current;
         }
-        return current.byId().values().stream();
+        return current.models().stream();
     }
 
-    private Map<String, EventModel> list(Map<String, EventModel> known) {
-        Map<String, EventModel> byId = new HashMap<>();
-        for (StoredDefinition definition : LatestDefinitions.all(registry, Kind.EVENT)) {
-            byId.computeIfAbsent(definition.id(), id -> known.containsKey(id) ? known.get(id) : parse(definition));
-        }
-        return byId;
-    }
-
-    /**
-     * Parses an event definition's file directly, because loading the model through Flowable would also start the
-     * channels of the same deployment. Returns null if the file was just deleted.
-     */
-    private @Nullable EventModel parse(StoredDefinition definition) {
-        EventResourceEntity file = registry.getCommandExecutor().execute(command -> registry.getResourceEntityManager()
-                .findResourceByDeploymentIdAndResourceName(definition.deploymentId(), definition.resource()));
-        return file == null
-                ? null
-                : registry.getEventJsonConverter()
-                        .convertToEventModel(new String(file.getBytes(), StandardCharsets.UTF_8));
+    private List<EventModel> list() {
+        return LatestDefinitions.all(registry, Kind.EVENT).stream()
+                .flatMap(event -> StoredEvents.model(registry, event).stream())
+                .toList();
     }
 
     /** Invalidates the cache, so that each definition is queried again on its next use. */
@@ -124,6 +109,7 @@ public final class EventDefinitions {
      * Returns the latest definition of an event; null if there is none.
      *
      * @param tenantId null or empty if the event has no tenant
+     * @throws UnreadableException if the definition can't be read
      * @throws DefinitionsUnavailableException if the database fails
      */
     @Nullable
@@ -156,20 +142,28 @@ public final class EventDefinitions {
             changes.incrementAndGet();
         }
         Known known = before != null && same ? before.known() : read(latest);
+        if (known == null) {
+            return find(event); // deleted since the query, so an older version may apply
+        }
         answers.put(event, new Answer(known, now, refreshed));
         return known;
     }
 
-    private Known read(StoredDefinition definition) {
-        EventRepositoryService repository = registry.getEventRepositoryService();
-        EventDeployment deployment = repository
+    /** Returns null if the definition has just been deleted. */
+    private @Nullable Known read(StoredDefinition definition) {
+        EventModel model = StoredEvents.model(registry, definition).orElse(null);
+        if (model == null) {
+            Optional<String> problem = UnreadableDefinitions.problem(registry, Kind.EVENT, definition.id());
+            if (problem.isPresent()) {
+                throw new UnreadableException(problem.get() + ". Deploy the event again");
+            }
+            return null;
+        }
+        EventDeployment deployment = registry.getEventRepositoryService()
                 .createDeploymentQuery()
                 .deploymentId(definition.deploymentId())
                 .singleResult();
-        return new Known(
-                definition.id(),
-                repository.getEventModelById(definition.id()),
-                deployment == null ? null : deployment.getParentDeploymentId());
+        return new Known(definition.id(), model, deployment == null ? null : deployment.getParentDeploymentId());
     }
 
     /**

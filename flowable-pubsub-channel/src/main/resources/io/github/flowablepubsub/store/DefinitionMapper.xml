@@ -31,4 +31,12 @@
         where KEY_ = #{key} and (TENANT_ID_ = #{tenant} <if test="tenant == ''">or TENANT_ID_ is null</if>)
         order by VERSION_ desc limit 1
     </select>
+
+    <select id="find" resultType="io.github.flowablepubsub.store.StoredDefinition" flushCache="true">
+        select <include refid="columns"/> from ${prefix}${kind.table} where ID_ = #{id}
+    </select>
+
+    <select id="inDeployment" resultType="io.github.flowablepubsub.store.StoredDefinition" flushCache="true">
+        select <include refid="columns"/> from ${prefix}${kind.table} where DEPLOYMENT_ID_ = #{deployment}
+    </select>
 </mapper>

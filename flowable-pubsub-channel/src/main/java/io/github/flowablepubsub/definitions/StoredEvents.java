@@ -1,0 +1,88 @@
+package io.github.flowablepubsub.definitions;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.MapMaker;
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.store.StoredDefinition;
+import io.github.flowablepubsub.store.StoredDefinition.Kind;
+import java.nio.charset.Charset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.flowable.common.engine.api.FlowableException;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.flowable.eventregistry.impl.persistence.entity.EventResourceEntity;
+import org.flowable.eventregistry.model.EventModel;
+import org.flowable.eventregistry.model.EventPayload;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads event definitions from their own files. Flowable would load the whole deployment instead. That fails for any
+ * broken file in it, and starts its channels, even those that a later version has replaced. Thread safe.
+ */
+@Internal
+public final class StoredEvents {
+
+    private static final int MAX_CACHED = 10_000;
+
+    /** The models of each event registry, by definition id. A definition never changes. */
+    private static final Map<EventRegistryEngineConfiguration, Cache<String, EventModel>> MODELS =
+            new MapMaker().weakKeys().makeMap();
+
+    private StoredEvents() {}
+
+    /** Returns an event's model, which must not be changed; empty if the event can't be read, or has been deleted. */
+    public static Optional<EventModel> model(EventRegistryEngineConfiguration registry, StoredDefinition event) {
+        Cache<String, EventModel> cache = MODELS.computeIfAbsent(
+                registry,
+                any -> CacheBuilder.newBuilder().maximumSize(MAX_CACHED).build());
+        EventModel cached = cache.getIfPresent(event.id());
+        if (cached != null) {
+            return Optional.of(cached);
+        }
+        Optional<EventModel> model =
+                UnreadableDefinitions.read(registry, Kind.EVENT, event.id(), () -> registry.getEventJsonConverter()
+                        .convertToEventModel(file(registry, event)));
+        model.ifPresent(parsed -> cache.put(event.id(), parsed));
+        return model;
+    }
+
+    /** Returns the names of an event's correlation parameters; none if the event can't be read. */
+    public static List<String> correlationParameters(
+            EventRegistryEngineConfiguration registry, StoredDefinition event) {
+        return model(registry, event).stream()
+                .flatMap(model -> model.getCorrelationParameters().stream())
+                .map(EventPayload::getName)
+                .toList();
+    }
+
+    /**
+     * Returns the text of an event's or a channel's file, without loading its deployment.
+     *
+     * @throws FlowableException if the file is missing
+     */
+    public static String file(EventRegistryEngineConfiguration registry, StoredDefinition definition) {
+        EventResourceEntity file = registry.getCommandExecutor().execute(command -> registry.getResourceEntityManager()
+                .findResourceByDeploymentIdAndResourceName(definition.deploymentId(), definition.resource()));
+        return text(registry, file);
+    }
+
+    /**
+     * Decodes a file as Flowable does.
+     *
+     * @throws FlowableException if the file is null
+     */
+    public static String text(EventRegistryEngineConfiguration registry, @Nullable EventResourceEntity file) {
+        if (file == null || file.getBytes() == null) {
+            throw new FlowableException("The file is missing in FLW_EVENT_RESOURCE");
+        }
+        return new String(file.getBytes(), encoding(registry));
+    }
+
+    /** Returns the encoding in which Flowable reads event and channel files. */
+    public static Charset encoding(EventRegistryEngineConfiguration registry) {
+        String name = registry.getXmlEncoding();
+        return name == null ? Charset.defaultCharset() : Charset.forName(name);
+    }
+}
