@@ -24,11 +24,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
@@ -42,6 +44,9 @@ class HostSettingsTest {
     private static final String FIX =
             "engine.setTransactionManager(new DataSourceTransactionManager(engine.getDataSource()))";
     private static final String NO_DISPATCHER = "The engine's event dispatcher is off";
+
+    private static final boolean HAS_APP_ENGINE =
+            ClassUtils.isPresent("org.flowable.app.spring.SpringAppEngineConfiguration", null);
 
     private final TestApp testApp = new TestApp();
 
@@ -59,6 +64,28 @@ class HostSettingsTest {
 
     static class WithManager {
         @Bean
+        @Primary
+        DataSource primaryDataSource() {
+            return TestDatabase.H2.create().source();
+        }
+
+        @Bean
+        DataSource flowableDataSource() {
+            return TestDatabase.H2.create().source();
+        }
+
+        @Bean
+        EngineConfigurationConfigurer<SpringProcessEngineConfiguration> flowableDatabase(
+                @Qualifier("flowableDataSource") DataSource flowableDataSource) {
+            return engine -> {
+                engine.setDataSource(flowableDataSource);
+                engine.setTransactionManager(new DataSourceTransactionManager(engine.getDataSource()));
+            };
+        }
+    }
+
+    static class WithManagerOfAppEngine {
+        @Bean
         static BeanPostProcessor flowableDatabase() {
             return configuring(engine -> ((SpringEngineConfiguration) engine)
                     .setTransactionManager(new DataSourceTransactionManager(engine.getDataSource())));
@@ -74,9 +101,7 @@ class HostSettingsTest {
 
     /** Changes only the configuration that the manual names: the app engine's if there is one. */
     private static BeanPostProcessor configuring(Consumer<AbstractEngineConfiguration> more) {
-        String outermost = ClassUtils.isPresent("org.flowable.app.spring.SpringAppEngineConfiguration", null)
-                ? "SpringAppEngineConfiguration"
-                : "SpringProcessEngineConfiguration";
+        String outermost = HAS_APP_ENGINE ? "SpringAppEngineConfiguration" : "SpringProcessEngineConfiguration";
         return new BeanPostProcessor() {
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
@@ -106,7 +131,7 @@ class HostSettingsTest {
     void theAdvisedLineGivesFlowablesCommandsATransactionExceptWithinOneOfThePrimary(CapturedOutput log) {
         assertThat(Manual.block("docs/databases.md", "java: second-data-source"))
                 .contains(FIX);
-        try (var app = testApp.run(WithManager.class)) {
+        try (var app = testApp.run(HAS_APP_ENGINE ? WithManagerOfAppEngine.class : WithManager.class)) {
             assertThat(log).doesNotContain(NO_TRANSACTION);
             assertThat(new HealthView(app.getBean("flowablePubSubHealthIndicator")).details())
                     .asString()
