@@ -126,7 +126,7 @@
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
       </plugin>
-      <!-- The tests share the channel's reader of the manual. They compile its source, because the channel's test jar
+      <!-- The tests share two fixtures of the channel. They compile their sources, because the channel's test jar
            is empty after the README's install command, and would also register its JUnit extension here. -->
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
@@ -144,6 +144,7 @@
                   <directory>../flowable-pubsub-channel/src/test/java</directory>
                   <includes>
                     <include>**/lab/Manual.java</include>
+                    <include>**/lab/StatementHook.java</include>
                   </includes>
                 </resource>
               </resources>
