@@ -97,7 +97,7 @@ final class PubSubProcesses {
     /** A look-up may trigger any model. Assuming that it does keeps a failed step after a delivery from going unseen. */
     private boolean receives(ModelOutline model) {
         return channels.all().stream()
-                .filter(channel -> Expectation.reaches(channel, model.tenant()))
+                .filter(channel -> channel.isMeantFor(model.tenant()))
                 .map(RegisteredChannel::config)
                 .anyMatch(config -> config.hasLookup()
                         || correlatesTo(config, model)
