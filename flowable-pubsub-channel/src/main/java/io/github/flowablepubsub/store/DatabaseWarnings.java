@@ -50,7 +50,8 @@ public final class DatabaseWarnings {
             return Optional.empty();
         }
         String causeAndFix = SpringTransaction.manages(engine)
-                ? "its transaction manager does not serve its data source. Where the app sets that data source, add"
+                ? "its transaction manager does not serve its data source. First make each step that writes to another"
+                        + " database @Transactional, or its JPA changes will be dropped. Then, after setDataSource, add"
                         + " engine.setTransactionManager(new DataSourceTransactionManager(engine.getDataSource()))"
                 : "it leaves transactions to a container that has begun none. Call"
                         + " setTransactionsExternallyManaged(false), or use JtaProcessEngineConfiguration";

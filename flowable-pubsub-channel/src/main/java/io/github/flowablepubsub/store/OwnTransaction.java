@@ -50,6 +50,7 @@ public final class OwnTransaction {
             DataSource source = session.getConfiguration().getEnvironment().getDataSource();
             if (SpringTransaction.manages(engine) && SpringTransaction.sharesConnectionsOf(source)) {
                 beginBesideSpring(source);
+                flushSpringFirst(command, engine);
             } else {
                 beginWithin(command, session.getConnection());
             }
@@ -73,6 +74,24 @@ public final class OwnTransaction {
         OwnTransaction transaction = new OwnTransaction(SpringTransaction.holdConnection(source));
         SpringTransaction.runFirst(transaction::commit, transaction::end);
         transaction.connection.setAutoCommit(false);
+    }
+
+    /**
+     * Writes to the app's database before Flowable locks its rows. An app's transaction that holds an order's row and
+     * then calls Flowable would otherwise deadlock with this command, and neither database would notice.
+     */
+    private static void flushSpringFirst(CommandContext command, AbstractEngineConfiguration engine) {
+        command.addCloseListener(new CloseListener() {
+            @Override
+            public void closing(CommandContext beforeFlush) {
+                SpringTransaction.flush(engine);
+            }
+
+            @Override
+            public Integer order() {
+                return Integer.MAX_VALUE;
+            }
+        });
     }
 
     /** Commits before the command ends, because the command then closes its connection. */

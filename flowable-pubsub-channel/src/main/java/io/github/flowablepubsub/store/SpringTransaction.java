@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class SpringTransaction {
 
     private static final String ENGINE = "org.flowable.common.spring.SpringEngineConfiguration";
+    private static final String MANAGER = "org.springframework.transaction.PlatformTransactionManager";
+    private static final String DEFINITION = "org.springframework.transaction.TransactionDefinition";
+    private static final String STATUS = "org.springframework.transaction.TransactionStatus";
     private static final String JTA_MANAGER = "org.springframework.transaction.jta.JtaTransactionManager";
     private static final String SHARING_SOURCE = "org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy";
     private static final String CONNECTIONS = "org.springframework.jdbc.datasource.DataSourceUtils";
@@ -27,7 +30,19 @@ final class SpringTransaction {
     }
 
     static boolean isManagedByJta(AbstractEngineConfiguration engine) {
-        return manages(engine) && is(call(type(ENGINE), engine, "getTransactionManager", List.of()), JTA_MANAGER);
+        return manages(engine) && is(managerOf(engine), JTA_MANAGER);
+    }
+
+    private static Object managerOf(AbstractEngineConfiguration engine) {
+        return call(type(ENGINE), engine, "getTransactionManager", List.of());
+    }
+
+    /** Has the running transaction write its pending changes, such as those of JPA. */
+    static void flush(AbstractEngineConfiguration engine) {
+        Object[] joinTheRunningOne = {null};
+        Object status =
+                call(type(MANAGER), managerOf(engine), "getTransaction", List.of(type(DEFINITION)), joinTheRunningOne);
+        call(type(STATUS), status, "flush", List.of());
     }
 
     /** Returns whether all callers within a transaction get the same connection from this data source. */

@@ -54,6 +54,7 @@ abstract class SecondDataSourceContract {
     private final DataSource primarySource = InterceptedDataSource.wrap(primary.source(), ofPrimary);
     private final Multiset<String> steps = ConcurrentHashMultiset.create();
     private final List<Long> seenAfterCommit = new CopyOnWriteArrayList<>();
+    private final List<Integer> writesBeforeFlush = new CopyOnWriteArrayList<>();
     private final CommitBarrier barrier = new CommitBarrier();
     private Lab lab;
 
@@ -90,6 +91,8 @@ abstract class SecondDataSourceContract {
                 (JavaDelegate) this::book,
                 "barrier",
                 barrier,
+                "change",
+                (JavaDelegate) execution -> changeAsJpaDoes(),
                 "look",
                 (JavaDelegate) this::lookAfterCommit);
         lab = Lab.start(
@@ -107,6 +110,15 @@ abstract class SecondDataSourceContract {
         String order = execution.getVariable("auftragId", String.class);
         steps.add(order);
         new JdbcTemplate(primarySource).update("insert into BOOKING values (?)", order);
+    }
+
+    private void changeAsJpaDoes() {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void flush() {
+                writesBeforeFlush.add(steps.count("Flowable's write"));
+            }
+        });
     }
 
     /** Counts the instance's tasks on another connection, in each kind of callback. */
@@ -130,6 +142,7 @@ abstract class SecondDataSourceContract {
     @AfterEach
     void everyConnectionCameBackAsItWas() {
         barrier.open();
+        ofEngine.refuse(0, call -> false);
         steps.clear();
         var proxy = (DelegatingDataSource)
                 lab.node.engine.getProcessEngineConfiguration().getDataSource();
@@ -247,6 +260,20 @@ abstract class SecondDataSourceContract {
 
         Lab.eventually("both callbacks", () -> seenAfterCommit.size() == 2);
         assertThat(seenAfterCommit).containsOnly(1L);
+    }
+
+    /** A clerk who holds the order's row in the primary database must not wait for the delivery's locks. */
+    @Test
+    void pendingChangesOfThePrimaryDatabaseAreWrittenBeforeFlowableLocksItsRows() {
+        lab.node.deployProcess(Models.chain(
+                "pending", Models.catchEvent("paid"), Models.service("change", "change"), Models.userTask("ship")));
+        lab.startOrder("pending", "pending");
+        ofEngine.refuse(0, call -> call.isStatement("update act_ru_execution") && steps.add("Flowable's write"));
+
+        lab.complete("payments", "pending", "DONE");
+
+        assertThat(writesBeforeFlush).containsExactly(0);
+        assertThat(steps).contains("Flowable's write");
     }
 
     @Test
