@@ -49,6 +49,7 @@
     <!-- The lines that the version-specific classes of the starter compile against, whatever the profile. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.0.10</spring-boot-4.version>
+    <jackson-3.version>3.1.8</jackson-3.version>
     <pubsub.version>1.160.0</pubsub.version>
     <!-- The one that the Pub/Sub client brings. -->
     <guava.version>33.6.0-jre</guava.version>
@@ -98,6 +99,7 @@
     <!-- The starter's tests: on 7.2 with all engines under an app engine, on 8.0 with the process engine. -->
     <flowable.starter>flowable-spring-boot-starter-process</flowable.starter>
     <other-line.health>org.springframework.boot:spring-boot-actuator</other-line.health>
+    <other-line.jackson>none:none</other-line.jackson>
     <other-line.app-engine>org.flowable:flowable-app-engine</other-line.app-engine>
 
     <!-- `spring-boot:run` from the top starts the sample only. -->
@@ -315,6 +317,7 @@
                   <dependency>org.mybatis:*</dependency>
                   <dependency>joda-time:joda-time</dependency>
                   <dependency>com.fasterxml.jackson.core:*</dependency>
+                  <dependency>tools.jackson.core:jackson-core</dependency>
                   <dependency>com.google.*:*</dependency>
                   <dependency>io.grpc:*</dependency>
                   <dependency>org.springframework*:*</dependency>
@@ -794,6 +797,7 @@
         <spring-boot.version>3.5.16</spring-boot.version>
         <flowable.starter>flowable-spring-boot-starter</flowable.starter>
         <other-line.health>org.springframework.boot:spring-boot-health</other-line.health>
+        <other-line.jackson>tools.jackson.core:*</other-line.jackson>
         <other-line.app-engine>none:none</other-line.app-engine>
         <flowable-cmmn.without>none</flowable-cmmn.without>
         <other-line.cmmn>none:none</other-line.cmmn>

@@ -83,6 +83,14 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For one serializer, which only Jackson 3 loads. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson-3.version}</version>
+      <scope>provided</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- Both generations of the health API, each for one tiny class. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -278,6 +286,7 @@
           <!-- What is there only to compile against the other line would be mistaken for the app's own. -->
           <classpathDependencyExcludes>
             <classpathDependencyExclude>${other-line.health}</classpathDependencyExclude>
+            <classpathDependencyExclude>${other-line.jackson}</classpathDependencyExclude>
             <classpathDependencyExclude>${other-line.app-engine}</classpathDependencyExclude>
             <classpathDependencyExclude>${other-line.app-engine}-api</classpathDependencyExclude>
             <classpathDependencyExclude>${other-line.app-engine}-spring</classpathDependencyExclude>

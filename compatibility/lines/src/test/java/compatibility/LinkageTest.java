@@ -28,6 +28,8 @@ class LinkageTest {
             "version/LimitingObservations", ".*JobExecutionObservation.*",
             // Guarded by FlowableVersion.hasAdditionalSchemaManagers.
             "version/SchemaManagers", ".*\\.addAdditionalSchemaManager\\(.*",
+            // Only Jackson 3 loads its serializer.
+            "starter/endpoint/OwnJson", ".*tools/jackson/.*",
             // Guarded by @ConditionalOnClass.
             "starter/PubSubAdminUiAutoConfiguration", ".*/UrlHandlerFilter.*|jakarta/servlet/.*",
             // Guarded by @ConditionalOnClass.

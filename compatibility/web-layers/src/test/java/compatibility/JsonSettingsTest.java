@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.github.flowablepubsub.server.PubSubServer;
+import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import javax.management.ObjectName;
 import org.flowable.engine.RuntimeService;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,6 +32,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.SerializationUtils;
 
 /**
  * Compares the responses under an app's own JSON settings with those under the defaults. The releases' {@code NamesTest}
@@ -125,6 +128,24 @@ class JsonSettingsTest {
         assertSameResponses(Stream.concat(SETTINGS.stream(), NOT_ISOLATED.stream()));
     }
 
+    /** For JMX, Spring Boot converts health to plain maps, which must be serializable. */
+    @Test
+    void healthKeepsItsDetailsOverJmx() throws Exception {
+        try (var app = start(Stream.of("--spring.jmx.enabled=true"))) {
+            awaitFigures(app);
+            ObjectName health = new ObjectName("org.springframework.boot:type=Endpoint,name=Health");
+
+            Object result =
+                    ManagementFactory.getPlatformMBeanServer().invoke(health, "health", new Object[0], new String[0]);
+
+            assertThat(SerializationUtils.serialize(result)).isNotEmpty();
+            assertThat(json.valueToTree(result)
+                            .at("/components/flowablePubSub/details/table/parked")
+                            .asInt())
+                    .isOne();
+        }
+    }
+
     @Test
     void theConsolesFilesAreServed() throws Exception {
         try (var app = start(Stream.of())) {
@@ -149,12 +170,18 @@ class JsonSettingsTest {
         }
     }
 
-    /** Returns the status, path and type of every field. The values themselves include times. */
-    private static Set<String> fieldsOf(ConfigurableApplicationContext app) throws Exception {
+    /** Waits until the consumer runs, and the periodic checks have their first results. */
+    private static void awaitFigures(ConfigurableApplicationContext app) {
         await().atMost(Duration.ofMinutes(1)).until(() -> {
             String health = get(app, "health/flowablePubSub").body();
-            return health.contains("\"parked\"") && health.contains("\"state\":\"running\"");
+            return Stream.of("\"parked\"", "\"state\":\"running\"", "\"deadLettered\"", "{\"orders\":0}")
+                    .allMatch(health::contains);
         });
+    }
+
+    /** Returns the status, path and type of every field. The values themselves include times. */
+    private static Set<String> fieldsOf(ConfigurableApplicationContext app) throws Exception {
+        awaitFigures(app);
         Set<String> fields = new TreeSet<>();
         for (String route : ROUTES) {
             add(fields, route, get(app, route));

@@ -1,22 +1,29 @@
 package io.github.flowablepubsub.starter.endpoint;
 
-import com.fasterxml.jackson.annotation.JsonRawValue;
-import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonGeneratorImpl;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import io.github.flowablepubsub.Internal;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.json.JsonGeneratorBase;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
 
 /**
- * Maps and lists that write their own JSON, so that no setting of the application's mapper changes it. Jackson 2 and 3
- * read the same annotations. To Java code, such as a reader of health details, they are ordinary collections.
+ * Maps and lists that write their own JSON, so that no setting of the application's mapper changes it. To Java code, such as a reader of health details, they are ordinary collections.
  *
  * <p>Returning text instead would not do: an application that puts its Jackson converter first would quote that text.
  * Health uses this class too, so it must load without Actuator's jar.
@@ -51,28 +58,65 @@ public final class OwnJson {
     }
 
     /** A JSON object. */
-    public static class Fields extends LinkedHashMap<Object, Object> {
+    @JsonSerialize(using = ForJackson2.class)
+    @tools.jackson.databind.annotation.JsonSerialize(using = ForJackson3.class)
+    static class Fields extends LinkedHashMap<Object, Object> {
         Fields(Map<?, ?> fields) {
             super(fields);
-        }
-
-        @JsonValue
-        @JsonRawValue
-        public String json() {
-            return write(this);
         }
     }
 
     /** A JSON array. */
-    public static final class Items extends ArrayList<Object> {
+    @JsonSerialize(using = ForJackson2.class)
+    @tools.jackson.databind.annotation.JsonSerialize(using = ForJackson3.class)
+    static final class Items extends ArrayList<Object> {
         Items(List<?> items) {
             super(items);
         }
+    }
 
-        @JsonValue
-        @JsonRawValue
-        public String json() {
-            return write(this);
+    /** Returns an ordinary copy for a mapper that converts the value instead of writing JSON, as for JMX. */
+    private static Object ordinary(Object value) {
+        return value instanceof Map<?, ?> fields ? new LinkedHashMap<>(fields) : new ArrayList<>((List<?>) value);
+    }
+
+    /** The serializer for Jackson 2. */
+    public static final class ForJackson2 extends JsonSerializer<Object> {
+        @Override
+        public void serialize(Object value, JsonGenerator target, SerializerProvider mapper) throws IOException {
+            if (target instanceof JsonGeneratorImpl) {
+                target.writeRawValue(write(value));
+            } else {
+                mapper.defaultSerializeValue(ordinary(value), target);
+            }
+        }
+
+        @Override
+        public void serializeWithType(
+                Object value, JsonGenerator target, SerializerProvider mapper, TypeSerializer typeIds)
+                throws IOException {
+            serialize(value, target, mapper);
+        }
+    }
+
+    /** The serializer for Jackson 3. Without that library, the JVM ignores the annotations that name it. */
+    public static final class ForJackson3 extends ValueSerializer<Object> {
+        @Override
+        public void serialize(Object value, tools.jackson.core.JsonGenerator target, SerializationContext mapper) {
+            if (target instanceof JsonGeneratorBase) {
+                target.writeRawValue(write(value));
+            } else {
+                mapper.writeValue(target, ordinary(value));
+            }
+        }
+
+        @Override
+        public void serializeWithType(
+                Object value,
+                tools.jackson.core.JsonGenerator target,
+                SerializationContext mapper,
+                tools.jackson.databind.jsontype.TypeSerializer typeIds) {
+            serialize(value, target, mapper);
         }
     }
 }
