@@ -263,6 +263,8 @@ class EveryProblemTest extends ConsoleFixture {
         begin("payment", "CORRECTED");
         long unreadable = publish("paid", "CORRECTED", "wrong", "'x'", MessageState.PARKED);
         long corrected = publish("paid", "CORRECTED", MessageState.DONE);
+        // Only a message without a deduplication key may be an unrecognized copy.
+        database.update("update FLW_PUBSUB_INBOX set DEDUP_KEY_ = null where ID_ = ?", corrected);
         show("/" + unreadable, "Timeline");
         assertThat(dialogOf("Retry")).contains(deliveredWarning(corrected));
         press("Cancel");

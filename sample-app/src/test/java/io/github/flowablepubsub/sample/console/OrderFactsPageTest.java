@@ -156,7 +156,8 @@ class OrderFactsPageTest extends ConsoleFixture {
         String reached = "was delivered. It reached " + name + " (cancelled).";
         assertThat(texts("main .main")).as("filled buttons").isEmpty();
         assertThat(text).contains(reached, "“An order was restarted”").doesNotContain("you can enter", "in Flowable");
-        assertThat(texts(".diagnosis a[href*='" + first + "']")).containsExactly(name);
+        assertThat(texts(".diagnosis .doubt a[href*='" + first + "']")).containsExactly(name);
+        assertThat(text.contains("once without running it")).isEqualTo(!booked);
         boolean finished = bookedAfterLastDelivery();
         assertThat(finished).isEqualTo(booked);
         browser.wholePictures("facts-restarted");
