@@ -1,6 +1,5 @@
 package io.github.flowablepubsub.starter.endpoint;
 
-import com.google.common.collect.Maps;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.operations.Timeline;
@@ -109,7 +108,9 @@ public final class Responses {
         } else if (value instanceof Collection<?> values) {
             return values.stream().map(Responses::plain).toList();
         } else if (value instanceof Map<?, ?> entries) {
-            return new LinkedHashMap<>(Maps.transformValues(entries, entry -> entry == null ? null : plain(entry)));
+            Map<Object, @Nullable Object> copy = new LinkedHashMap<>();
+            entries.forEach((key, entry) -> copy.put(key, entry == null ? null : plain(entry)));
+            return copy;
         } else if (value instanceof Number || value instanceof Boolean) {
             return value;
         }
