@@ -65,6 +65,7 @@ class InterleavingFailuresTest {
                         The job of "Book payment" (book) was cancelled, although it had work to do.
                           Flowable deletes a job when its activity is interrupted, so the step may never run.
                           Attach cancellations and timers to the waits, not to or around asynchronous steps and send tasks.
+                          A terminate end event or a completion condition also cancels the jobs of other branches.
 
                         5 of 5 runs failed, with seed 1. The shortest:
                           1. Action "start" runs.
@@ -208,6 +209,16 @@ class InterleavingFailuresTest {
                 .hasMessageContainingAll("a user task with the id shipp", "a timer with the id dedline");
         assertThatThrownBy(kit.inbox.interleavings().runs(1)::check)
                 .hasMessageContaining("No run has started a process instance");
+    }
+
+    @Test
+    void aUserTaskWithTwoDifferentResultsIsRefused() {
+        Interleavings test = kit.inbox.interleavings().userTask("approve", Map.of("approved", false));
+
+        test.userTask("approve", Map.of("approved", false));
+        assertThatThrownBy(() -> test.userTask("approve", Map.of("approved", true)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("approve is already listed with other variables", "a test for each");
     }
 
     @Test

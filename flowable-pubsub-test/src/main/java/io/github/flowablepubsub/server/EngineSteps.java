@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.server;
 
+import com.google.common.base.Strings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.flowable.engine.ManagementService;
 import org.flowable.engine.ProcessEngine;
+import org.flowable.eventsubscription.api.EventSubscription;
 import org.flowable.job.api.Job;
 import org.flowable.job.service.impl.persistence.entity.JobEntity;
 import org.flowable.task.api.Task;
@@ -48,7 +50,7 @@ final class EngineSteps {
         ManagementService management = engine.getManagementService();
         List<Work> found = new ArrayList<>();
         for (Job job : management.createJobQuery().list()) {
-            if (isOfRun(job.getProcessInstanceId())) {
+            if (isOfRun(job.getProcessInstanceId()) || observer.isSignalOfRun(job)) {
                 if (((JobEntity) job).getLockOwner() != null) {
                     throw Stage.sharedDatabase("its async executor has acquired a job");
                 }
@@ -103,6 +105,7 @@ final class EngineSteps {
             case "async-continuation" -> work(Step.Kind.JOB, job, "", "Job ");
             case "async-send-event" -> work(Step.Kind.JOB, job, "/send", "Send job ");
             case "async-after" -> work(Step.Kind.JOB, job, "/leave", "The job that leaves ");
+            case RunObserver.SIGNAL_HANDLER -> signal(job);
             case COMPLETION -> completion(Step.Kind.JOB, job);
             case POLLING -> completion(Step.Kind.POLLING_JOB, job);
             default -> work(Step.Kind.JOB, job, "/" + handler, "Flowable's job " + handler + " at ");
@@ -116,6 +119,19 @@ final class EngineSteps {
         String title = "Flowable's completion check of " + names.ofElement(instance, element);
         Step step = new Step(kind, job.getId(), element + "/check");
         return new Work(step, instance, element, tenantOf(job), title + names.inInstance(instance));
+    }
+
+    /** Only the job's event subscription knows the instance. A start event has none. */
+    private Work signal(Job job) {
+        EventSubscription receiver = engine.getRuntimeService()
+                .createEventSubscriptionQuery()
+                .id(job.getJobHandlerConfiguration())
+                .singleResult();
+        String instance = receiver == null ? "" : Strings.nullToEmpty(receiver.getProcessInstanceId());
+        String element = String.valueOf(job.getElementId());
+        Place place = place(instance, element, receiver == null ? null : receiver.getExecutionId());
+        Step step = new Step(Step.Kind.JOB, job.getId(), place.key() + "/signal");
+        return new Work(step, instance, element, tenantOf(job), "The asynchronous signal to " + place.name());
     }
 
     private Work timer(Job timer) {

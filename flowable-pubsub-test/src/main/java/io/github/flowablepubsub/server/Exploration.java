@@ -34,7 +34,7 @@ record Exploration(Stage stage, Scenario scenario) {
 
     private RunResult playOne(MoveChooser chooser, Coverage coverage) {
         RunObserver observer = RunObserver.listeningTo(stage.engine);
-        CleanUp cleanUp = () -> stage.clear(observer.instances());
+        CleanUp cleanUp = () -> stage.clear(observer);
         try (observer;
                 cleanUp) {
             return new RunPlayer(stage, scenario, coverage, observer).play(chooser);

@@ -129,9 +129,17 @@ public final class Interleavings {
         return userTask(elementId, Map.of());
     }
 
-    /** Completes every user task with this element id, and sets these variables. */
+    /**
+     * Completes every user task with this element id, and sets these variables.
+     *
+     * @throws IllegalArgumentException if the user task is already listed with other variables
+     */
     public Interleavings userTask(String elementId, Map<String, ?> variables) {
-        scenario.userTasks.put(elementId, Collections.unmodifiableMap(new HashMap<>(variables)));
+        var earlier = scenario.userTasks.putIfAbsent(elementId, Collections.unmodifiableMap(new HashMap<>(variables)));
+        if (earlier != null && !earlier.equals(variables)) {
+            throw new IllegalArgumentException("The user task " + elementId + " is already listed with other variables."
+                    + " A test completes it in only one way, so write a test for each result");
+        }
         return this;
     }
 

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.flowable.bpmn.model.FlowElement;
 import org.flowable.engine.ProcessEngine;
 import org.jspecify.annotations.Nullable;
 
@@ -107,11 +106,5 @@ final class PluginInternals {
     boolean isStranded(String instance) {
         return runtime.call("inbox").call("search", instance).call("withoutToken").elements().stream()
                 .anyMatch(stranded -> stranded.text().equals(instance));
-    }
-
-    /** Returns whether the element's job does nothing but end its branch, so that cancelling it loses no work. */
-    boolean onlyEndsBranch(FlowElement element) {
-        return runtime.callStatic("cancellation.EmptySteps", "onlyEndsBranch", element)
-                .as(Boolean.class);
     }
 }

@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.flowable.bpmn.model.BoundaryEvent;
 import org.flowable.bpmn.model.CallActivity;
@@ -16,10 +15,6 @@ import org.flowable.job.api.Job;
 
 /** The built-in checks, which fail a run without any assertion of the test. */
 record RunChecks(Stage stage, Scenario scenario, Deliveries deliveries, ModelNames names) {
-
-    /** The jobs that run an element of the model, as opposed to timers and Flowable's own bookkeeping. */
-    private static final Set<String> WORKING_HANDLERS =
-            Set.of("async-continuation", "async-after", "async-trigger", "async-send-event");
 
     /** Checks for what no later step can undo. */
     Optional<Problem> afterStep(List<Job> cancelled) {
@@ -39,15 +34,16 @@ record RunChecks(Stage stage, Scenario scenario, Deliveries deliveries, ModelNam
                         "The job of " + element + " was cancelled, although it had work to do.",
                         "Flowable deletes a job when its activity is interrupted, so the step may never run.\nAttach"
                                 + " cancellations and timers to the waits, not to or around asynchronous steps and"
-                                + " send tasks."));
+                                + " send tasks.\nA terminate end event or a completion condition also cancels the jobs of"
+                                + " other branches."));
     }
 
     private boolean hadWork(Job job) {
-        return job.getProcessInstanceId() != null
-                && WORKING_HANDLERS.contains(String.valueOf(job.getJobHandlerType()))
-                && !names.element(job.getProcessInstanceId(), job.getElementId())
-                        .map(stage.plugin::onlyEndsBranch)
-                        .orElse(false);
+        String instance = job.getProcessInstanceId();
+        return instance != null
+                && JobWork.exists(
+                        String.valueOf(job.getJobHandlerType()),
+                        names.element(instance, job.getElementId()).orElse(null));
     }
 
     /** Checks a run in which no step is left. */

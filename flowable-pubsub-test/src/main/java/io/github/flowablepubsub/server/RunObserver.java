@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** Records what the engine creates and cancels during one run. Thread safe. */
 final class RunObserver extends AbstractFlowableEventListener implements AutoCloseable {
 
+    /** The type of the jobs that deliver an asynchronous signal. Flowable gives them no process instance. */
+    static final String SIGNAL_HANDLER = "event";
+
     /** Ends a loop without a wait state, which would otherwise never return to the run. */
     private static final int MAX_ACTIVITIES = 2_000;
 
@@ -132,6 +135,10 @@ final class RunObserver extends AbstractFlowableEventListener implements AutoClo
                         .toList()
                         .indexOf(instance)
                 + 1;
+    }
+
+    synchronized boolean isSignalOfRun(Job job) {
+        return SIGNAL_HANDLER.equals(job.getJobHandlerType()) && created.contains(job.getId());
     }
 
     synchronized int positionOf(String jobOrTask) {

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.flowable.engine.ManagementService;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;
 
@@ -125,9 +126,11 @@ final class Stage implements AutoCloseable {
         }
     }
 
-    /** Deletes a run's instances with their history, and its messages. Does not wait for acks, which take long. */
-    void clear(Set<String> instances) {
-        testEngine.deleteProcessInstances(instances);
+    /** Deletes a run's instances with their history, its signals and its messages. Does not wait for acks, which take long. */
+    void clear(RunObserver run) {
+        testEngine.deleteProcessInstances(run.instances());
+        ManagementService jobs = engine.getManagementService();
+        jobs.createJobQuery().list().stream().filter(run::isSignalOfRun).forEach(job -> jobs.deleteJob(job.getId()));
         Set<String> published = server.registry().topicNames().stream()
                 .flatMap(topic -> server.published(topic).stream())
                 .map(PubsubMessage::getMessageId)
