@@ -65,7 +65,10 @@ final class CopySearch {
 
     private CopySearch() {}
 
-    /** Returns the later message because of which {@link #among} would list this parked one; empty if there is none. */
+    /**
+     * Returns the later message because of which {@link #among} would list this parked one; empty if there is none. If
+     * the parked message has no value for the deduplication key, a later message with one counts too.
+     */
     static Optional<InboxMessage> laterCopy(
             InboxSession session, @Nullable RegisteredChannel channel, InboxMessage parked) {
         String event = parked.eventKey();
@@ -80,7 +83,13 @@ final class CopySearch {
                                 parked.id(),
                                 event,
                                 parked.channel(),
-                                deduplicates(channel));
+                                deduplicates(channel) && !lacksDeduplicationValue(session, parked));
+    }
+
+    /** A retry delivers such a message as new. An unreadable message gets its key only when a retry can read it. */
+    private static boolean lacksDeduplicationValue(InboxSession session, InboxMessage parked) {
+        return !Reason.UNREADABLE.name().equals(parked.reason())
+                && session.actions().dedupKeys(parked.id()).current() == null;
     }
 
     private static Set<String> equivalentEvents(@Nullable RegisteredChannel channel, String event) {

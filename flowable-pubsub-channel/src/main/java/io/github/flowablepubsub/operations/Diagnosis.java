@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param choices for a conflict, {@code nextStep} as a list of alternatives, of which the operator chooses one;
  *     otherwise empty
  * @param later a later message with this parked message's event and correlation key, which may be a corrected copy: the
- *     first delivered one, or else the first open or waiting one. It does not count if the channel's deduplication key would recognize a copy. Null if there is none, for a conflict, and if
- *     {@code enteredInstead} is set
+ *     first delivered one, or else the first open or waiting one. It does not count if the channel's deduplication key
+ *     would recognize a copy. Null if there is none, for a conflict, and if {@code enteredInstead} is set
  */
 public record Diagnosis(
         String cause,

@@ -116,7 +116,7 @@ public interface CopySearchContract {
         lab().node.deployEvents(Map.of("synonym.event", Models.event("synonym"), "keyed.channel", channel));
         Lab.eventually("deployed", () -> inbox().inboundChannels().contains(new ChannelId("keyed", "")));
 
-        long recognised = followed("keyed", "DEDUP_KEY_ = 'k'");
+        long recognised = update(followed("keyed", "DEDUP_KEY_ = 'k'"), "REASON_ = 'UNREADABLE'");
         long beforeTheKey = followed("keyed", "DEDUP_KEY_ = null");
         long elsewhere = followed("keyed", "DEDUP_KEY_ = 'k', CHANNEL_KEY_ = 'removed'");
         long synonym = followed("keyed", "DEDUP_KEY_ = 'k', EVENT_KEY_ = 'synonym'");
@@ -130,6 +130,18 @@ public interface CopySearchContract {
                 .filteredOn(row -> inbox().diagnose(row).orElseThrow().later() != null)
                 .as("those whose page offers a copy")
                 .containsExactly(beforeTheKey, elsewhere, synonym);
+    }
+
+    @Test
+    default void aReadableMessageWithoutADeduplicationValueIsNotLeftToDeduplicationOnItsPage() {
+        lab().channel("valued", "{\"deduplication\": {\"key\": \"payload:completedItems\"}}");
+        Lab.eventually("deployed", () -> inbox().inboundChannels().contains(new ChannelId("valued", "")));
+
+        long without = update(followed("valued", "DEDUP_KEY_ = 'k'"), "REASON_ = 'PROCESS_FAILED'");
+        long with = update(followed("valued", "DEDUP_KEY_ = 'k'"), "REASON_ = 'PROCESS_FAILED', DEDUP_KEY_ = 'j'");
+
+        assertThat(inbox().diagnose(without).orElseThrow().mayRepeat()).isGreaterThan(without);
+        assertThat(inbox().diagnose(with).orElseThrow().mayRepeat()).isNull();
     }
 
     @Test
