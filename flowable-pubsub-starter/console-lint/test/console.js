@@ -4,6 +4,7 @@ export * from "../../src/main/resources/io/github/flowablepubsub/starter/console
 export * from "../../src/main/resources/io/github/flowablepubsub/starter/console/diagnosis/bulk-warnings.js";
 export * from "../../src/main/resources/io/github/flowablepubsub/starter/console/diagnosis/delivery-warnings.js";
 export * from "../../src/main/resources/io/github/flowablepubsub/starter/console/diagnosis/diagnose.js";
+export * from "../../src/main/resources/io/github/flowablepubsub/starter/console/diagnosis/dropped-steps.js";
 export * from "../../src/main/resources/io/github/flowablepubsub/starter/console/diagnosis/messages.js";
 export * from "../../src/main/resources/io/github/flowablepubsub/starter/console/diagnosis/receivers.js";
 export * from "../../src/main/resources/io/github/flowablepubsub/starter/console/diagnosis/warnings.js";

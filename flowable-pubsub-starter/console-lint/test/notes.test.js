@@ -1,7 +1,14 @@
 /** The facts below a headline, which do not depend on its verdict. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { awaitedDiscards, diagnose, entryWarnings, retryWarnings } from "./console.js";
+import {
+  awaitedDiscards,
+  diagnose,
+  DROPPED_ADVICE,
+  entryWarnings,
+  retryWarnings,
+  withDroppedSteps,
+} from "./console.js";
 import {
   at,
   delivery,
@@ -160,11 +167,11 @@ test("the headline does not repeat a timer that stands below it", () => {
 });
 
 test("a step that has lost its job stands below any headline, which is then not calm", () => {
-  const dropped = (activity, count) => ({ kind: "DROPPED", at: at(11), instance: "i1", activity, count });
+  const dropped = (activity, count) => ({ at: at(11), instance: "i1", activity, count });
   const ended = { instances: [instance({ status: "ENDED", ended: at(12) })], waiting: [] };
   assert.equal(diagnose(facts(ended)).calm, true);
 
-  const { calm, droppedSteps } = diagnose(facts({ ...ended, entries: [dropped("book", 1), dropped("mail", 2)] }));
+  const { calm, droppedSteps } = diagnose(facts({ ...ended, droppedSteps: [dropped("book", 1), dropped("mail", 2)] }));
   assert.equal(calm, false);
   assert.deepEqual(droppedSteps.map(read), [
     "Order reached the step “book” once without running it, and no job is left for that.",
@@ -172,5 +179,20 @@ test("a step that has lost its job stands below any headline, which is then not 
   ]);
 
   const many = Array.from({ length: 6 }, (_, index) => dropped("step" + index, 1));
-  assert.equal(read(diagnose(facts({ entries: many })).droppedSteps.at(-1)), "The timeline has more such steps.");
+  assert.equal(read(diagnose(facts({ droppedSteps: many })).droppedSteps.at(-1)), "The timeline has more such steps.");
+});
+
+test("a dropped step stands between its instance's start and end, even if a delivery's clock is ahead", () => {
+  const entries = Object.entries({ DELIVERED: 12, STARTED: 11, ENDED: 11, ACTION: 13 }).map(([kind, hour]) => ({
+    kind,
+    at: at(hour),
+  }));
+  const kinds = (droppedSteps) => withDroppedSteps({ entries, droppedSteps }).map(({ kind }) => kind);
+
+  assert.deepEqual(kinds([{ at: at(11) }]), ["DELIVERED", "STARTED", "DROPPED", "ENDED", "ACTION"]);
+  assert.deepEqual(kinds(undefined), ["DELIVERED", "STARTED", "ENDED", "ACTION"]);
+});
+
+test("the advice on a dropped step yields to that on a restarted order, because both would do the work", () => {
+  assert.match(DROPPED_ADVICE, /If a new instance replaces .* follow only “An order was restarted”/);
 });

@@ -181,7 +181,8 @@ final class EngineInstanceQueries implements InstanceQueries {
                         .map(PendingJobQuery.Found::job)
                         .toList(),
                 stranded.stream().map(StrandedScope::instance).toList(),
-                StrandedQuery.joinsOf(stranded));
+                StrandedQuery.joinsOf(stranded),
+                timeline.droppedSteps());
     }
 
     @Override

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param withoutToken the ids of those running instances that have no token left in their process or in a sub-process,
  *     or whose tokens there all wait at parallel joins
  * @param strandedAt the activity id of such a join, by instance id
+ * @param droppedSteps the asynchronous steps that these instances have reached without running them, oldest first
  */
 public record Timeline(
         List<Entry> entries,
@@ -36,7 +37,36 @@ public record Timeline(
         boolean moreSuggestions,
         List<PendingJob> pendingJobs,
         List<String> withoutToken,
-        Map<String, String> strandedAt) {
+        Map<String, String> strandedAt,
+        List<DroppedStep> droppedSteps) {
+
+    /** Creates a timeline without dropped steps. */
+    public Timeline(
+            List<Entry> entries,
+            List<Instance> instances,
+            List<WaitingInstance> waiting,
+            List<Sends.Send> unsent,
+            List<String> suggestions,
+            boolean complete,
+            List<FailedJob> failedJobs,
+            boolean moreSuggestions,
+            List<PendingJob> pendingJobs,
+            List<String> withoutToken,
+            Map<String, String> strandedAt) {
+        this(
+                entries,
+                instances,
+                waiting,
+                unsent,
+                suggestions,
+                complete,
+                failedJobs,
+                moreSuggestions,
+                pendingJobs,
+                withoutToken,
+                strandedAt,
+                List.of());
+    }
 
     /** Creates a timeline in which no instance is stranded at a join. */
     public Timeline(
@@ -347,6 +377,16 @@ public record Timeline(
         }
     }
 
+    /**
+     * A process instance reached an asynchronous step more often than the step ran, and has no job left to make up for
+     * that. Flowable deletes the job of a cancelled step. An attempt that failed, or was running at that moment, may
+     * still have called another system. None is reported where the engine's history can't tell.
+     *
+     * @param at when the instance reached the step, for the last of these runs
+     * @param count the number of missing runs
+     */
+    public record DroppedStep(Instant at, String instance, String activity, long count) {}
+
     /** One thing that happened in a timeline. Later releases may add kinds of entry. */
     public sealed interface Entry {
         /** Returns the time at which the entry happened. */
@@ -387,16 +427,6 @@ public record Timeline(
             Instant first,
             boolean skippable)
             implements Entry {}
-
-    /**
-     * A process instance reached an asynchronous step more often than the step ran, and has no job left to make up for
-     * that. Flowable deletes the job of a cancelled step. An attempt that failed, or was running at that moment, may
-     * still have called another system. There is no such entry where the engine's history can't tell.
-     *
-     * @param at when the instance reached the step, for the last of these runs
-     * @param count the number of missing runs
-     */
-    public record Dropped(Instant at, String instance, String activity, long count) implements Entry {}
 
     /**
      * A process instance stopped waiting for a message that had already been published, for example because a timer

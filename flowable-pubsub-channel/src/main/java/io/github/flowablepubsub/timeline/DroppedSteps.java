@@ -43,8 +43,8 @@ final class DroppedSteps {
         }
     }
 
-    /** Returns one entry for each such step. The history must have all activities and flows that have run. */
-    List<Timeline.Dropped> read(InboxSession session) {
+    /** Returns each such step once. The history must have all activities and flows that have run. */
+    List<Timeline.DroppedStep> read(InboxSession session) {
         List<Run> suspects = unansweredFlows(history.runs());
         if (suspects.isEmpty()) {
             return List.of();
@@ -63,7 +63,7 @@ final class DroppedSteps {
         if (!fitsModel(reached, ran.elementSet())) {
             return List.of();
         }
-        List<Timeline.Dropped> dropped = new ArrayList<>();
+        List<Timeline.DroppedStep> dropped = new ArrayList<>();
         for (FlowNode node : history.nodes()) {
             String step = node.getId();
             List<Run> flows = suspects.stream()
@@ -73,7 +73,7 @@ final class DroppedSteps {
             long count = Math.min(flows.size(), reached.count(step) - ran.count(step)) - jobs.getOrDefault(step, 0L);
             if (count > 0) {
                 Instant last = flows.get(flows.size() - 1).started();
-                dropped.add(new Timeline.Dropped(last, instance, step, count));
+                dropped.add(new Timeline.DroppedStep(last, instance, step, count));
             }
         }
         return dropped;

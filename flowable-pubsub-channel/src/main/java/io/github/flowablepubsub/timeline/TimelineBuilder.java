@@ -56,6 +56,7 @@ final class TimelineBuilder {
     private final List<ActivityHistory> histories;
     private final Map<String, DeliveryTimes> deliveryTimes = new HashMap<>();
     private final List<Timeline.Entry> entries = new ArrayList<>();
+    private final List<Timeline.DroppedStep> droppedSteps = new ArrayList<>();
     private final List<WaitingInstance> waiting = new ArrayList<>();
 
     /** The correlation keys of the messages that have triggered each instance, by the time of their delivery. */
@@ -167,7 +168,20 @@ final class TimelineBuilder {
         }
         List<Timeline.Instance> named = namedInstances();
         entries.sort(Comparator.comparing(entry -> sortTimes.getOrDefault(entry, entry.at())));
-        return new Timeline(entries, named, waiting, unsent, suggestions, complete, failed, moreSuggestions);
+        droppedSteps.sort(Comparator.comparing(Timeline.DroppedStep::at));
+        return new Timeline(
+                entries,
+                named,
+                waiting,
+                unsent,
+                suggestions,
+                complete,
+                failed,
+                moreSuggestions,
+                List.of(),
+                List.of(),
+                Map.of(),
+                droppedSteps);
     }
 
     private List<FailedJob> failedJobs(List<Sends.Send> unsent) {
@@ -205,8 +219,8 @@ final class TimelineBuilder {
                 addName(step.instance(), step.activity());
             }
             if (isFullyRecorded(history.instance())) {
-                for (Timeline.Dropped dropped : new DroppedSteps(history).read(session)) {
-                    entries.add(dropped);
+                for (Timeline.DroppedStep dropped : new DroppedSteps(history).read(session)) {
+                    droppedSteps.add(dropped);
                     addName(dropped.instance(), dropped.activity());
                 }
             }

@@ -84,6 +84,17 @@ interface DroppedStepsContract {
         assertThat(dropped(instance)).containsExactly("book 1");
     }
 
+    /** A program may cast an entry to the last of the kinds that it knows. */
+    @Test
+    default void aDroppedStepAddsNoKindOfEntry() {
+        String instance = begin("dropped-kinds", chainOf(STEP, REST));
+
+        runtime().deleteProcessInstance(instance, "cancelled");
+
+        assertThat(dropped(instance)).containsExactly("book 1");
+        assertThat(search(instance).entries()).hasExactlyElementsOfTypes(Timeline.Started.class, Timeline.Ended.class);
+    }
+
     @Test
     default void onlyTheLastRoundOfALoopIsDropped() {
         String loop = "<startEvent id='start'/>" + WAIT + STEP + flow("start", "wait") + flow("wait", "book")
@@ -277,9 +288,7 @@ interface DroppedStepsContract {
     }
 
     private List<String> dropped(String instance) {
-        return search(instance).entries().stream()
-                .filter(Timeline.Dropped.class::isInstance)
-                .map(Timeline.Dropped.class::cast)
+        return search(instance).droppedSteps().stream()
                 .map(step -> step.activity() + " " + step.count())
                 .toList();
     }

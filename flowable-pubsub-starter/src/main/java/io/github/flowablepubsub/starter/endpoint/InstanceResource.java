@@ -52,7 +52,8 @@ record InstanceResource(PubSubInboxService service, boolean showPayload) {
                 timeline.moreSuggestions(),
                 timeline.pendingJobs(),
                 timeline.withoutToken(),
-                timeline.strandedAt());
+                timeline.strandedAt(),
+                timeline.droppedSteps());
     }
 
     Sends sends(int limit) {

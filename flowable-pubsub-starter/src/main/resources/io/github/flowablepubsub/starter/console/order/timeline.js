@@ -2,7 +2,7 @@
 import { showAuditEntry } from "../components/audit-entry.js";
 import { el } from "../components/dom.js";
 import { badge } from "../components/elements.js";
-import { describeDropped } from "../diagnosis/dropped-steps.js";
+import { describeDropped, withDroppedSteps } from "../diagnosis/dropped-steps.js";
 import { statusVerb } from "../text/labels.js";
 import { rowLink } from "../text/links.js";
 import { awaited, endingOf, ownKey } from "../text/names.js";
@@ -12,7 +12,9 @@ import { bold, count, phrase, time } from "../text/phrases.js";
  * @param {Timeline} timeline
  * @param {Order} order
  */
-export function showTimeline({ entries, instances, complete }, order) {
+export function showTimeline(timeline, order) {
+  const { instances, complete } = timeline;
+  const entries = withDroppedSteps(timeline);
   const entered = new Set(
     entries.map((entry) => (entry.kind === "ACTION" && entry.audit.action === "ENTER" ? entry.audit.row : undefined)),
   );
@@ -31,7 +33,7 @@ export function showTimeline({ entries, instances, complete }, order) {
 }
 
 /**
- * @param {Entry} entry
+ * @param {TimelineLine} entry
  * @param {Order} order
  * @param {Set<number | undefined>} entered the rows that operators have entered
  * @returns {Content}
