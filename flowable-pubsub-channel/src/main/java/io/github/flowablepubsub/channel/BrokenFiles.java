@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.channel;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.definitions.PluginDeployer;
 import io.github.flowablepubsub.definitions.StoredEvents;
 import io.github.flowablepubsub.definitions.UnreadableDefinitions;
 import io.github.flowablepubsub.store.DefinitionMapper;
@@ -23,7 +24,8 @@ import org.flowable.eventregistry.impl.persistence.entity.EventResourceEntity;
  * @param deployers the deployers of Flowable and the application, which this one runs
  */
 @Internal
-public record BrokenFiles(EventRegistryEngineConfiguration registry, List<Deployer> deployers) implements Deployer {
+public record BrokenFiles(EventRegistryEngineConfiguration registry, List<Deployer> deployers)
+        implements PluginDeployer {
 
     /** The property of a stand-in that says why the channel's own file is not used. */
     private static final String PROBLEM = "flowable-pubsub.unreadable";

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.channel;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.definitions.PluginDeployer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +9,6 @@ import java.util.Optional;
 import org.flowable.common.engine.api.FlowableIllegalArgumentException;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
-import org.flowable.eventregistry.impl.persistence.deploy.Deployer;
 import org.flowable.eventregistry.impl.persistence.entity.EventDeploymentEntity;
 import org.flowable.eventregistry.json.converter.ChannelJsonConverter;
 import org.flowable.eventregistry.json.converter.ChannelValidator;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param reader null if the plugin is switched off; every channel is then accepted and disabled
  */
 @Internal
-public record PubSubChannelValidator(@Nullable ChannelConfigReader reader) implements ChannelValidator, Deployer {
+public record PubSubChannelValidator(@Nullable ChannelConfigReader reader) implements ChannelValidator, PluginDeployer {
 
     private static final String DEPLOYED_BEFORE = "flowable-pubsub.deployed-before";
 

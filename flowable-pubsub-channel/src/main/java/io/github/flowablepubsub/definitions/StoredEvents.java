@@ -12,7 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.flowable.eventregistry.impl.deployer.EventDefinitionDeployer;
+import org.flowable.eventregistry.impl.parser.EventDefinitionParseFactory;
+import org.flowable.eventregistry.impl.persistence.deploy.Deployer;
 import org.flowable.eventregistry.impl.persistence.entity.EventResourceEntity;
+import org.flowable.eventregistry.json.converter.EventJsonConverter;
 import org.flowable.eventregistry.model.EventModel;
 import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +50,30 @@ public final class StoredEvents {
                         .convertToEventModel(file(registry, event)));
         model.ifPresent(parsed -> cache.put(event.id(), parsed));
         return model;
+    }
+
+    /**
+     * Like {@link #model}, but returns exactly the model that Flowable would use. If the application's own deployer or
+     * parser may change the model, only Flowable can provide it, and so loads the whole deployment.
+     */
+    public static Optional<EventModel> modelForMessages(
+            EventRegistryEngineConfiguration registry, StoredDefinition event) {
+        if (registry.getEventParseFactory().getClass() != EventDefinitionParseFactory.class
+                || hasAppsDeployer(registry.getDeploymentManager().getDeployers())) {
+            return UnreadableDefinitions.read(
+                    registry, Kind.EVENT, event.id(), () -> registry.getEventRepositoryService()
+                            .getEventModelById(event.id()));
+        }
+        // Flowable caches a model as JSON, after which the full payload is no longer a correlation parameter.
+        EventJsonConverter json = registry.getEventJsonConverter();
+        return model(registry, event).map(json::convertToJson).map(json::convertToEventModel);
+    }
+
+    private static boolean hasAppsDeployer(List<Deployer> deployers) {
+        return deployers.stream()
+                .anyMatch(deployer -> deployer instanceof PluginDeployer ours
+                        ? hasAppsDeployer(ours.deployers())
+                        : deployer.getClass() != EventDefinitionDeployer.class);
     }
 
     /** Returns the names of an event's correlation parameters; none if the event can't be read. */

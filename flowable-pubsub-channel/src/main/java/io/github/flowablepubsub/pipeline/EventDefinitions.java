@@ -151,7 +151,7 @@ public final class EventDefinitions {
 
     /** Returns null if the definition has just been deleted. */
     private @Nullable Known read(StoredDefinition definition) {
-        EventModel model = StoredEvents.model(registry, definition).orElse(null);
+        EventModel model = StoredEvents.modelForMessages(registry, definition).orElse(null);
         if (model == null) {
             Optional<String> problem = UnreadableDefinitions.problem(registry, Kind.EVENT, definition.id());
             if (problem.isPresent()) {
