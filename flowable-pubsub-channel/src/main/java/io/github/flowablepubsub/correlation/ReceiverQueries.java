@@ -3,13 +3,17 @@ package io.github.flowablepubsub.correlation;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
+import io.github.flowablepubsub.inbox.ErrorText;
+import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.pipeline.ReadResult;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +51,41 @@ public final class ReceiverQueries {
 
     /** Returns why a parsed message could not be delivered now; null if it could, or if only a look-up can tell. */
     public @Nullable Undelivered rejection(RegisteredChannel channel, ReadResult reading) {
-        return channel.config().hasLookup() && reading instanceof ReadResult.Events
-                ? null
-                : search.peek(channel, reading).rejection();
+        if (!(reading instanceof ReadResult.Events events)) {
+            return search.peek(channel, reading).rejection();
+        } else if (channel.config().hasLookup()) {
+            return null;
+        }
+        try {
+            return search.peek(channel, reading).rejection();
+        } catch (RuntimeException e) {
+            String problem = explain(e, channel, events.events());
+            return Outcome.undelivered(Reason.UNREADABLE, new ErrorText(problem, "").stored());
+        }
+    }
+
+    /** Says why the model of a receiver can't be read, among the first ones of each event; empty if all can. */
+    public Optional<String> unreadableReceiver(RegisteredChannel channel, List<EventInstance> events, long limit) {
+        return events.stream()
+                .flatMap(event -> candidates(channel, event).stream().limit(limit))
+                .flatMap(receiver -> receivers.whyUnreadable(receiver).stream())
+                .findFirst();
+    }
+
+    private List<EventSubscription> candidates(RegisteredChannel channel, EventInstance event) {
+        if (channel.config().hasLookup()) {
+            return List.of();
+        }
+        Route route = search.route(event, channel.config());
+        return route.validationError() == null ? route.candidates() : List.of();
+    }
+
+    /** Names the unreadable model that has failed a search, or else rethrows the failure. */
+    private String explain(RuntimeException failure, RegisteredChannel channel, List<EventInstance> events) {
+        if (DatabaseFailures.isDatabasesFault(failure)) {
+            throw failure;
+        }
+        return unreadableReceiver(channel, events, Long.MAX_VALUE).orElseThrow(() -> failure);
     }
 
     /** Returns whether a message matches any event subscription now. */
@@ -68,7 +104,13 @@ public final class ReceiverQueries {
      * lists that wait first.
      */
     public Matches matching(RegisteredChannel channel, EventInstance event, @Nullable EnteredFor wait, int limit) {
-        List<EventSubscription> matches = search.matches(channel, event);
+        List<EventSubscription> matches;
+        try {
+            matches = search.matches(channel, event);
+        } catch (RuntimeException e) {
+            var unused = explain(e, channel, List.of(event));
+            matches = candidates(channel, event);
+        }
         if (wait != null) {
             ReceiverSelection choice = search.select(matches, channel.config().policy(event.getEventKey()), wait);
             matches = (choice.ambiguous().isEmpty() ? choice.chosen() : choice.ambiguous())

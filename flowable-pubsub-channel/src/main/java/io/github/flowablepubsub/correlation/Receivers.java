@@ -4,11 +4,14 @@ import com.google.common.base.Strings;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.definitions.StoredCases;
 import io.github.flowablepubsub.definitions.StoredProcesses;
+import io.github.flowablepubsub.definitions.UnreadableDefinitions;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.EngineMapper;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.StoredDefinition.Kind;
 import io.github.flowablepubsub.version.BpmnElements;
 import io.github.flowablepubsub.version.TenantFallback;
 import java.util.Collection;
@@ -18,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.flowable.bpmn.model.BoundaryEvent;
 import org.flowable.bpmn.model.FlowElement;
@@ -106,16 +110,20 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
 
     /** Finds all BPMN and CMMN event subscriptions that match the event, including start events. */
     List<EventSubscription> find(EventInstance event) {
+        return candidates(event).stream()
+                .filter(each -> !isCase(each) || each.getSubScopeId() == null || cases().receives(each.getSubScopeId()))
+                .toList();
+    }
+
+    /** Like {@link #find}, but loads no model, and so includes plan items that take no event now. */
+    List<EventSubscription> candidates(EventInstance event) {
         Collection<CorrelationKey> keys = correlationKeys(event);
         List<String> scopeTypes = hasCases() ? List.of(ScopeTypes.BPMN, ScopeTypes.CMMN) : List.of(ScopeTypes.BPMN);
-        List<EventSubscription> found = Strings.isNullOrEmpty(event.getTenantId()) && !keys.isEmpty()
+        return Strings.isNullOrEmpty(event.getTenantId()) && !keys.isEmpty()
                 ? findWithoutTenant(scopeTypes, event, keys)
                 : scopeTypes.stream()
                         .flatMap(scopeType -> findWithFlowable(scopeType, event, keys).stream())
                         .toList();
-        return found.stream()
-                .filter(each -> !isCase(each) || each.getSubScopeId() == null || cases().receives(each.getSubScopeId()))
-                .toList();
     }
 
     private List<EventSubscription> findWithFlowable(
@@ -210,6 +218,19 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         }
         ExecutionEntity execution = findExecution(receiver);
         return execution == null ? null : execution.getProcessDefinitionId();
+    }
+
+    /** Says why the receiver's model can't be read; empty if it can. */
+    Optional<String> whyUnreadable(EventSubscription subscription) {
+        String id = definitionId(subscription);
+        boolean ofCase = isCase(subscription);
+        if (id == null
+                || (ofCase
+                        ? StoredCases.model(id).isPresent()
+                        : StoredProcesses.process(id).isPresent())) {
+            return Optional.empty();
+        }
+        return UnreadableDefinitions.problem(processEngineConfiguration, ofCase ? Kind.CASE : Kind.PROCESS, id);
     }
 
     /** Loads the details of an event subscription that are shown to operators. */

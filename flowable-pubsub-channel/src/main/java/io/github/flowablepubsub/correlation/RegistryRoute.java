@@ -60,6 +60,11 @@ final class RegistryRoute extends Route {
     }
 
     @Override
+    List<EventSubscription> candidates() {
+        return receivers.candidates(event);
+    }
+
+    @Override
     Outcome.Undelivered noMatch() {
         Set<String> missing = new LinkedHashSet<>(parameters);
         missing.removeAll(MessageKeys.correlationValues(event).keySet());

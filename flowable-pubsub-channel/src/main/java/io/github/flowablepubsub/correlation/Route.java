@@ -28,6 +28,11 @@ abstract class Route {
     /** Finds all event subscriptions that could receive the event, including start events. */
     abstract List<EventSubscription> find();
 
+    /** Like {@link #find}, but loads no model, and so may include event subscriptions that a model rules out. */
+    List<EventSubscription> candidates() {
+        return find();
+    }
+
     /** Returns the outcome for the event when {@link #find} has found no event subscription. */
     abstract Outcome.Undelivered noMatch();
 

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param events the events in the message; empty if it can't be read, or is filtered
  * @param warning for an edit, warns that a changed correlation key may redirect the message to another business object,
  *     unless the edit only corrects the spelling of a key that has no instance. Also reports if a later message with
- *     the same event and key was delivered. For a new message, names fields that are missing, renamed or suspect. Null
- *     if there is nothing to report
+ *     the same event and key was delivered, or if a receiver's model can't be read. For a new message, names fields
+ *     that are missing, renamed or suspect. Null if there is nothing to report
  * @param deliveredCopy the row of the delivered message that the warning names; null if it names none
  */
 public record EditPreview(

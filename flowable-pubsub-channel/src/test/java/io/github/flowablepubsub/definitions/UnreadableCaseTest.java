@@ -70,6 +70,8 @@ class UnreadableCaseTest {
                 InboxTable.Row kept = lab.complete("replies", "C-1", "PARKED");
                 assertThat(inbox.diagnose(kept.id())).isPresent();
                 assertThat(inbox.timeline(kept.id()).instances()).hasSize(1);
+                UnreadableDefinitionsContract.assertThatPreviewsNameTheReceiver(
+                        inbox, kept, "C-1", "of the case claim can't be read");
                 lab.complete("replies", healthy.startWaiting("answered"), "DONE");
 
                 assertThat(log.about("of the case claim can't be read")).hasSize(1);

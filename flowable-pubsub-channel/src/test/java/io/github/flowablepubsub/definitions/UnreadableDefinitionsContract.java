@@ -15,7 +15,9 @@ import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.modelcheck.ModelCheckMode;
 import io.github.flowablepubsub.modelcheck.ModelFinding;
+import io.github.flowablepubsub.operations.EditPreview;
 import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.operations.RepairResult;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
@@ -47,6 +49,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("nothing-stops-the-rest")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class UnreadableDefinitionsContract {
+
+    private static final ChannelId REPLIES = new ChannelId("replies", "");
 
     private static final String INVOICES =
             Models.channel("invoices", "invoices-sub", "{}", "{\"fixedValue\": \"invoiced\"}", "");
@@ -225,6 +229,40 @@ abstract class UnreadableDefinitionsContract {
         } finally {
             lab.node.pubsub.stop();
         }
+    }
+
+    @Test
+    void previewsNameAnUnreadableReceiver_andNoMessageIsEnteredForIt() {
+        stallOldProcess(BrokenProcess.GARBLED);
+
+        try (Node node = lab.anotherNode()) {
+            assertThatPreviewsNameTheReceiver(
+                    node.pubsub.inbox(), parked, "legacy-overdue", "of the process legacy can't be read");
+            assertThat(node.pubsub
+                            .inbox()
+                            .preview(REPLIES, body("healthy-overdue"), Map.of())
+                            .problem())
+                    .isNull();
+        }
+    }
+
+    static void assertThatPreviewsNameTheReceiver(
+            PubSubInboxService inbox, InboxTable.Row edited, String key, String problem) {
+        EditPreview entry = inbox.preview(REPLIES, body(key), Map.of());
+        assertThat(entry.problem()).contains("would be parked as UNREADABLE", problem);
+        assertThat(inbox.enter(REPLIES, "by-phone", body(key), Map.of(), "operator", "confirmed by phone"))
+                .isInstanceOf(RepairResult.Refused.class)
+                .asString()
+                .contains(problem);
+
+        EditPreview edit = inbox.preview(edited.id(), body(key), Map.of()).orElseThrow();
+        assertThat(edit.problem()).isNull();
+        assertThat(edit.warning()).contains(problem);
+        assertThat(edit.events().get(0).receivers()).hasSize(1);
+    }
+
+    private static byte[] body(String key) {
+        return Models.completion(key, 7).getBytes(StandardCharsets.UTF_8);
     }
 
     @Test
