@@ -179,10 +179,10 @@ class ReadmeTest {
                     .filter(path -> path.toString().endsWith(".md"))
                     .toList()) {
                 // Skip the Java blocks that the sample's WebFluxTest, SingleSignOnTest and DeploymentCheck read from
-                // the docs and run.
+                // the docs and run, and the one that the starter's RecipeFilesTest compiles.
                 for (Manual.Block block : Manual.blocksIn(Files.readString(page))) {
                     if (block.language().equals("java")
-                            && !block.marker().matches("java: (webflux|sso|idm)|add to: \\S+")) {
+                            && !block.marker().matches("java: (webflux|sso|idm|AllRecipes)|add to: \\S+")) {
                         String[] parts = squeezed(block.text()).split(" ?// ?… ?|(?<=;) (?=import )");
                         assertThat(parts)
                                 .as("%s shows %s", page, block.text())
