@@ -144,6 +144,7 @@
                   <directory>../flowable-pubsub-channel/src/test/java</directory>
                   <includes>
                     <include>**/lab/Manual.java</include>
+                    <include>**/lab/Repository.java</include>
                     <include>**/lab/StatementHook.java</include>
                   </includes>
                 </resource>
