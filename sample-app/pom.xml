@@ -126,7 +126,7 @@
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
       </plugin>
-      <!-- The tests share two fixtures of the channel. They compile their sources, because the channel's test jar
+      <!-- The tests share some fixtures of the channel. They compile their sources, because the channel's test jar
            is empty after the README's install command, and would also register its JUnit extension here. -->
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
