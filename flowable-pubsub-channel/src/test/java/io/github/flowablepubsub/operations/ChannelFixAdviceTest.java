@@ -91,7 +91,7 @@ class ChannelFixAdviceTest {
         String correlation = ", 'correlation': {%s, 'processDefinitionKey': 'order', 'variable': 'auftragId'}"
                 .formatted(names)
                 .replace('\'', '"');
-        lab.node.deployEvents(
+        lab.node.redeployEvents(
                 Map.of("orders.channel", Models.channel("orders", "orders-sub", "{}", TYPED, correlation)));
     }
 
