@@ -353,6 +353,7 @@
                 </ignoredUnusedDeclaredDependencies>
                 <ignoredNonTestScopedDependencies>
                   <dependency>org.flowable:*</dependency>
+                  <dependency>org.mybatis:*</dependency>
                   <dependency>org.springframework.boot:*</dependency>
                   <dependency>org.springframework:*</dependency>
                   <dependency>com.google.*:*</dependency>
