@@ -2,6 +2,7 @@ package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.pipeline.ParsedMessage;
+import io.github.flowablepubsub.pipeline.ReadResult;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
@@ -14,4 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param age the time from the message's arrival until its inbox row was read
  */
 @Internal
-public record PendingMessage(ParsedMessage parsed, @Nullable OffsetDateTime waitingSince, Duration age) {}
+public record PendingMessage(ParsedMessage parsed, @Nullable OffsetDateTime waitingSince, Duration age) {
+
+    /** Returns a copy whose event stays unknown, even if it is deployed meanwhile. */
+    public PendingMessage readAs(ReadResult.UnknownEvent unknown) {
+        return new PendingMessage(parsed.readAs(unknown), waitingSince, age);
+    }
+}

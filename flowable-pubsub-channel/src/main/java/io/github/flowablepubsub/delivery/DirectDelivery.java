@@ -14,6 +14,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.KeyReader;
+import io.github.flowablepubsub.pipeline.ReadResult.UnknownEvent;
 import io.github.flowablepubsub.store.DatabaseProbe;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
@@ -260,7 +261,7 @@ public final class DirectDelivery {
             throw new RejectedException(Reason.HELD_BACK, "an older message of its key is in the inbox");
         }
         ClaimedMessage claimed = attempt.begin(row);
-        Outcome outcome = attempt.correlate(session, order);
+        Outcome outcome = attempt.correlate(session, order, unknownEventOf(message));
         if (outcome instanceof Outcome.NotNext) {
             throw new RejectedException(Reason.HELD_BACK, "an older message of its key goes first");
         } else if (outcome instanceof Undelivered undelivered && undelivered.receiverPending()) {
@@ -272,5 +273,15 @@ public final class DirectDelivery {
         }
         attempt.write(session, change);
         return found;
+    }
+
+    /**
+     * Returns the message's event if it was not deployed when the message was read; otherwise null. With
+     * {@code afterCorrelation}, only such a message has an error text but no reason.
+     */
+    private static @Nullable UnknownEvent unknownEventOf(NewMessage message) {
+        return message.error() == null
+                ? null
+                : new UnknownEvent(Objects.requireNonNull(message.eventKey()), message.tenantId());
     }
 }

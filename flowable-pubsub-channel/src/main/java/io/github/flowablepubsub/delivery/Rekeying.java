@@ -20,6 +20,7 @@ import io.github.flowablepubsub.store.MessageUpdates;
 import io.github.flowablepubsub.store.RowChange;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recomputes a row's event, correlation, order and deduplication keys from the currently deployed channel and event
@@ -39,8 +40,12 @@ public final class Rekeying {
 
     sealed interface Result {}
 
-    /** The row keeps its keys, and its delivery continues. */
-    record Unchanged() implements Result {}
+    /**
+     * The row keeps its keys, and its delivery continues.
+     *
+     * @param unknown the message's event if it is not deployed, so that the row still lacks keys; otherwise null
+     */
+    record Unchanged(ReadResult.@Nullable UnknownEvent unknown) implements Result {}
 
     /** The row has new keys, and is delivered later from the given lane. */
     record Moved(Lane lane) implements Result {}
@@ -71,7 +76,7 @@ public final class Rekeying {
         // would bypass the filter.
         Result unchanged = read.reading() instanceof ReadResult.Unreadable unreadable
                 ? new Rejected(RowChange.parked(Reason.UNREADABLE, unreadable.error()))
-                : new Unchanged();
+                : new Unchanged(read.reading() instanceof ReadResult.UnknownEvent unknown ? unknown : null);
         if (row.reason() == Reason.FILTERED && row.correlationKey() != null) {
             unchanged = unlessEntered(session, row, channel.config().equivalentEvents(row.eventKey()), unchanged);
         }

@@ -18,6 +18,9 @@ public final class ParsedMessage {
     private final RegisteredChannel channel;
     private final Incoming message;
 
+    /** The result of every read, if {@link #readAs} has fixed it; otherwise null. */
+    private ReadResult.@Nullable UnknownEvent fixed;
+
     private @Nullable ReadResult result;
     private @Nullable String note;
 
@@ -29,6 +32,13 @@ public final class ParsedMessage {
         this.definitions = definitions;
         this.channel = channel;
         this.message = message;
+    }
+
+    /** Returns a copy whose {@link #result} stays this unknown event, even if the event is deployed meanwhile. */
+    public ParsedMessage readAs(ReadResult.UnknownEvent unknown) {
+        ParsedMessage copy = new ParsedMessage(reader, definitions, channel, message);
+        copy.fixed = unknown;
+        return copy;
     }
 
     public RegisteredChannel channel() {
@@ -44,7 +54,9 @@ public final class ParsedMessage {
      * definition may have changed.
      */
     public ReadResult result() {
-        if (result == null || !isCurrent(result)) {
+        if (fixed != null) {
+            return fixed;
+        } else if (result == null || !isCurrent(result)) {
             changes = definitions.changes();
             result = noting(reader.readUnfiltered(channel, message));
         }

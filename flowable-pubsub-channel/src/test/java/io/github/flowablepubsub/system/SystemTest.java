@@ -19,8 +19,9 @@ import org.junit.jupiter.api.TestFactory;
  * {@link OutcomeInvariant}, {@link OrderInvariant}, {@link ProgressInvariant}, {@link IdleInvariant} and the
  * {@link Outbox}. A seed determines the steps but not the threads' timing, so reproducing a race may take several runs.
  * Every fifteenth seed also runs an {@link OrderStream}, as many a {@link TimeoutRace}, a {@link BranchRace}, a
- * {@link SignalRace}, a {@link CancellationRace} and an {@link UnreadableOldVersion}, every fourth seed a scenario with
- * plain BPMN messages ({@link MessageModel}), and every sixth seed one with a look-up ({@link LookupModel}).
+ * {@link SignalRace}, a {@link CancellationRace}, an {@link UnreadableOldVersion} and a {@link LateEventRace}, every
+ * fourth seed a scenario with plain BPMN messages ({@link MessageModel}), and every sixth seed one with a look-up
+ * ({@link LookupModel}).
  *
  * <ul>
  *   <li>{@code -Dsystem.seed=S}: the first seed
@@ -106,6 +107,13 @@ class SystemTest {
                 .mapToObj(seed -> DynamicTest.dynamicTest(
                         "seed " + seed,
                         () -> playRace(node -> {}, nodes -> new UnreadableOldVersion(nodes, seed).play())));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> noOrderStartsTwiceIfItsEventIsDeployedDuringItsDelivery() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 6)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed, () -> playRace(node -> {}, nodes -> new LateEventRace(nodes, seed).play())));
     }
 
     private static LongStream seeds() {
