@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param orderingKey the Pub/Sub ordering key; null if there is none
  * @param dedupKey its value for {@code policy.deduplication.key}; null if it has none
  * @param reason why it is parked or filtered out on arrival; null if it is to be delivered
- * @param error details of the reason, for operators; may quote the body
+ * @param error details of the reason, or why the message lacks some of its keys, for operators; may quote the body
  */
 public record NewMessage(
         ChannelId channel,

@@ -47,9 +47,14 @@ public final class KeyReader {
      */
     public record Result(ReadResult reading, MessageKeys keys, @Nullable String dedupKey, String headers) {
 
-        /** Returns whether another reading of the message gave the same keys and header fields. */
+        /**
+         * Returns whether another reading of the message gave the same keys and header fields. Of the deduplication key
+         * only the presence counts, because a value that differs on each read must not cost the message its other keys.
+         */
         public boolean hasKeysOf(Result other) {
-            return keys.equals(other.keys) && headers.equals(other.headers);
+            return keys.equals(other.keys)
+                    && headers.equals(other.headers)
+                    && (dedupKey == null) == (other.dedupKey == null);
         }
 
         /** Builds the inbox row for a message with these keys. */

@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LateDefinitionTest {
 
     private final AtomicInteger readsUntilDeployment = new AtomicInteger();
+    private final AtomicBoolean failsAfterDeployment = new AtomicBoolean();
     private final InboundEventKeyDetector<Object> detector = body -> detect();
     private final Lab lab = Lab.start(TestDatabase.H2, Map.of("detector", detector));
 
@@ -111,9 +116,60 @@ class LateDefinitionTest {
         assertThat(rows()).extracting(InboxTable.Row::state).containsExactly("DONE", "DISCARDED", "DONE");
     }
 
+    @Test
+    void aHeldBackMessageSaysThatItsEventWasNotDeployed() {
+        channel("'order': 'orderingKey'", "payload:auftragId");
+        lab.inbox.messageInState(publish("4711"), "WAITING");
+
+        long heldBack = lab.inbox.messageInState(publish("4712"), "WAITING").id();
+
+        assertThat(lab.node.pubsub.inbox().explain(heldBack))
+                .contains("Last error: Its event was not deployed when it arrived.");
+    }
+
+    @Test
+    void aBeanThatFailsOnceAfterTheDeploymentDoesNotCostTheMessageItsDeduplicationKey() {
+        channel("'ack': 'afterStore'", "payload:auftragId");
+        deployProcess();
+        String early = lab.inbox.messageInState(publish("4711"), "WAITING").messageId();
+        failsAfterDeployment.set(true);
+
+        lab.node.deployEvents(Map.of(key + ".event", Models.event(key)));
+        eventually("the attempt", () -> Set.of("DONE", "PARKED")
+                .contains(rows().get(0).state()));
+        PubSubInboxService inbox = lab.node.pubsub.inbox();
+        rows().stream()
+                .filter(row -> row.state().equals("PARKED"))
+                .forEach(row -> inbox.retry(inbox.get(row.id()).orElseThrow().seen(), "operator"));
+        lab.inbox.messageInState(early, "DONE");
+
+        assertThat(failsAfterDeployment).isFalse();
+        assertThatACopyIsADuplicate();
+    }
+
+    @Test
+    void theUpgradePagesStatementGivesKeysToTheHeldBackRowsOfAnEarlierBuild() {
+        channel("'order': 'orderingKey'", "payload:auftragId");
+        deployProcess();
+        lab.inbox.messageInState(publish("4711"), "WAITING");
+        lab.inbox.messageInState(publish("4711"), "WAITING");
+        String next = lab.inbox.messageInState(publish("4712"), "WAITING").messageId();
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set LAST_ERROR_ = null where REASON_ = 'HELD_BACK'");
+
+        lab.inbox.sql(Manual.block("compatibility/upgrading-earlier-builds.md", "sql: read keys again"));
+        deployEvent();
+        lab.inbox.messageInState(next, "DONE");
+
+        assertThat(lab.tasksOf(key)).isEqualTo(2);
+    }
+
     private String detect() {
         if (readsUntilDeployment.decrementAndGet() == 0) {
             CompletableFuture.runAsync(this::deployEvent).join(); // outside the delivery's transaction
+        }
+        boolean deployed = lab.database.count("FLW_EVENT_DEFINITION", "KEY_ = '" + key + "'") > 0;
+        if (deployed && failsAfterDeployment.getAndSet(false)) {
+            throw new IllegalStateException("The detector fails once");
         }
         return key;
     }
