@@ -72,11 +72,7 @@ public final class Rekeying {
         if (read.reading() instanceof ReadResult.Filtered filtered) {
             return new Rejected(RowChange.discarded(Reason.FILTERED, FilterVerdict.error(filtered.condition())));
         }
-        // Park an unreadable message here. The channel's filter may have caused the error, and delivering the message
-        // would bypass the filter.
-        Result unchanged = read.reading() instanceof ReadResult.Unreadable unreadable
-                ? new Rejected(RowChange.parked(Reason.UNREADABLE, unreadable.error()))
-                : new Unchanged(read.reading() instanceof ReadResult.UnknownEvent unknown ? unknown : null);
+        Result unchanged = withoutNewKeys(read.reading());
         if (row.reason() == Reason.FILTERED && row.correlationKey() != null) {
             unchanged = unlessEntered(session, row, channel.config().equivalentEvents(row.eventKey()), unchanged);
         }
@@ -86,9 +82,13 @@ public final class Rekeying {
         NewMessage keyed = read.row(channel.id(), message, row.content(), null, null);
         boolean outdated = improves(row, read)
                 || (read.reading() instanceof ReadResult.Events && updates.hasOutdatedKey(session, row, keyed));
-        // Read the keys twice: keys that differ on every read would move the row between lanes forever.
-        if (!outdated || !read.hasKeysOf(keys.read(channel, message, pubsubOrderingKey))) {
+        if (!outdated) {
             return unchanged;
+        }
+        // Read the keys twice: keys that differ on every read would move the row between lanes forever.
+        KeyReader.Result again = keys.read(channel, message, pubsubOrderingKey);
+        if (!read.hasKeysOf(again)) {
+            return again.reading() instanceof ReadResult.Unreadable ? withoutNewKeys(again.reading()) : unchanged;
         }
         MessageStore.Deduplicated result = updates.rekey(session, row, keyed, KeyReader.keyPolicy(channel));
         RowChange rejection = result.rejection();
@@ -99,6 +99,16 @@ public final class Rekeying {
         return hasOtherKeys(row, read.keys())
                 ? unlessEntered(session, row, channel.config().equivalentEvents(keyed.eventKey()), moved)
                 : moved;
+    }
+
+    /**
+     * Returns the result for a row that keeps its keys. An unreadable message is parked here, because a later read may
+     * succeed, and its delivery would then bypass the channel's filter and deduplication.
+     */
+    private static Result withoutNewKeys(ReadResult reading) {
+        return reading instanceof ReadResult.Unreadable unreadable
+                ? new Rejected(RowChange.parked(Reason.UNREADABLE, unreadable.error()))
+                : new Unchanged(reading instanceof ReadResult.UnknownEvent unknown ? unknown : null);
     }
 
     private static Result unlessEntered(InboxSession session, InboxRow row, Set<String> events, Result result) {

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A message that arrives before its event is deployed gets its keys before it is delivered, whenever the deployment
@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LateDefinitionTest {
 
     private final AtomicInteger readsUntilDeployment = new AtomicInteger();
-    private final AtomicBoolean failsAfterDeployment = new AtomicBoolean();
+    private final AtomicInteger readsUntilFailure = new AtomicInteger();
     private final InboundEventKeyDetector<Object> detector = body -> detect();
     private final Lab lab = Lab.start(TestDatabase.H2, Map.of("detector", detector));
 
@@ -48,6 +48,7 @@ class LateDefinitionTest {
     void useOwnKey() {
         key = "late" + tests++;
         readsUntilDeployment.set(0);
+        readsUntilFailure.set(0);
     }
 
     @AfterAll
@@ -127,12 +128,13 @@ class LateDefinitionTest {
                 .contains("Last error: Its event was not deployed when it arrived.");
     }
 
-    @Test
-    void aBeanThatFailsOnceAfterTheDeploymentDoesNotCostTheMessageItsDeduplicationKey() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aBeanThatFailsOnceAfterTheDeploymentDoesNotCostTheMessageItsDeduplicationKey(int read) {
         channel("'ack': 'afterStore'", "payload:auftragId");
         deployProcess();
         String early = lab.inbox.messageInState(publish("4711"), "WAITING").messageId();
-        failsAfterDeployment.set(true);
+        readsUntilFailure.set(read);
 
         lab.node.deployEvents(Map.of(key + ".event", Models.event(key)));
         eventually("the attempt", () -> Set.of("DONE", "PARKED")
@@ -143,7 +145,7 @@ class LateDefinitionTest {
                 .forEach(row -> inbox.retry(inbox.get(row.id()).orElseThrow().seen(), "operator"));
         lab.inbox.messageInState(early, "DONE");
 
-        assertThat(failsAfterDeployment).isFalse();
+        assertThat(readsUntilFailure).hasValueLessThanOrEqualTo(0);
         assertThatACopyIsADuplicate();
     }
 
@@ -168,7 +170,7 @@ class LateDefinitionTest {
             CompletableFuture.runAsync(this::deployEvent).join(); // outside the delivery's transaction
         }
         boolean deployed = lab.database.count("FLW_EVENT_DEFINITION", "KEY_ = '" + key + "'") > 0;
-        if (deployed && failsAfterDeployment.getAndSet(false)) {
+        if (deployed && readsUntilFailure.decrementAndGet() == 0) {
             throw new IllegalStateException("The detector fails once");
         }
         return key;
