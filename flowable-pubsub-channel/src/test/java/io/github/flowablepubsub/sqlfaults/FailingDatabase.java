@@ -222,8 +222,10 @@ final class FailingDatabase {
             }
             connection.rollback();
             lost = due.cause() == Fault.Cause.LOST_CONNECTION;
-            aborted = due.exception();
-            throw aborted;
+            SQLException failure = due.exception();
+            // In auto-commit mode the transaction ends with its statement, so no rollback follows.
+            aborted = connection.getAutoCommit() ? null : failure;
+            throw failure;
         }
     }
 }
