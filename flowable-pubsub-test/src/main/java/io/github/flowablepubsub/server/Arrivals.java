@@ -48,11 +48,7 @@ final class Arrivals {
     }
 
     private String topicOf(PluginInternals.Source source) {
-        return stage.server
-                .registry()
-                .subscription(source.subscription())
-                .config()
-                .getTopic();
+        return stage.server.subscription(source.subscription()).config().getTopic();
     }
 
     private void requirePlayable(String topic) {
@@ -95,12 +91,9 @@ final class Arrivals {
         collectSent(); // the job that this message overtakes may have sent one
         RunMessage message = messageOf(step);
         if (message.id == null) {
-            PubsubMessage content = message.publication.content();
-            message.id = stage.server.publish(
-                    message.publication.topic(),
-                    content.getData(),
-                    content.getAttributesMap(),
-                    content.getOrderingKey());
+            message.id = stage.server
+                    .publish(message.publication.topic(), List.of(message.publication.content()))
+                    .get(0);
             awaitStored();
         }
         admit(message);
@@ -191,7 +184,7 @@ final class Arrivals {
         sources.forEach((topic, consumers) -> {
             int published = stage.server.published(topic).size();
             for (PluginInternals.Source source : consumers) {
-                if (published > 0 && stage.server.unacked(source.subscription()) > 0) {
+                if (published > 0 && unacked(source) > 0) {
                     long duplicates = stage.plugin.duplicates(source) - earlierDuplicates.getOrDefault(source, 0L);
                     expectedRows.put(source, published - duplicates);
                 }
@@ -202,6 +195,10 @@ final class Arrivals {
                 .filter(expected -> rowsFrom(expected.getKey()) < expected.getValue())
                 .map(expected -> ResourceNames.id(expected.getKey().subscription()))
                 .toList();
+    }
+
+    private int unacked(PluginInternals.Source source) {
+        return stage.server.subscription(source.subscription()).stats().unacked();
     }
 
     private long rowsFrom(PluginInternals.Source source) {

@@ -19,9 +19,9 @@ final class Counters {
         }
     }
 
-    SubscriptionStats stats(MessageQueue queue, int openStreams) {
+    SubscriptionCounts stats(MessageQueue queue, int openStreams) {
         int backlog = queue.unacked() - queue.outstanding();
-        return new SubscriptionStats(
+        return new SubscriptionCounts(
                 backlog,
                 queue.outstanding(),
                 queue.unacked(),

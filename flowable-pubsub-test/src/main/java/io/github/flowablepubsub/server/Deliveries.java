@@ -170,7 +170,7 @@ final class Deliveries {
     }
 
     /** Returns the delivered messages, in the sequence of their delivery. */
-    List<Interleavings.Message> delivered() {
+    List<FinishedRun.Message> delivered() {
         return delivered.stream()
                 .map(stored -> stored.message().outcome(stored.row()))
                 .toList();

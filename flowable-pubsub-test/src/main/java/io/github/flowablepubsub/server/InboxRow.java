@@ -14,7 +14,7 @@ record InboxRow(
         String messageId,
         Lane lane,
         @Nullable String event,
-        MessageOutcome outcome,
+        StoredOutcome outcome,
         @Nullable String triggered,
         boolean mayHaveReceiver) {
 

@@ -49,7 +49,7 @@ record InboxRows(DataSource database) {
                         found.getString(2),
                         new InboxRow.Lane(channel, found.getString(4), found.getString(5)),
                         found.getString(6),
-                        new MessageOutcome(channel, found.getString(7), found.getString(8), found.getString(9)),
+                        new StoredOutcome(channel, found.getString(7), found.getString(8), found.getString(9)),
                         found.getString(10),
                         found.getInt(11) == 1));
             }

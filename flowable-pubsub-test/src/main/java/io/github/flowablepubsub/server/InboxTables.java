@@ -39,16 +39,16 @@ record InboxTables(DataSource database) {
         }
     }
 
-    List<MessageOutcome> outcomes(String messageId) {
+    List<StoredOutcome> outcomes(String messageId) {
         String sql =
                 "select CHANNEL_KEY_, STATE_, REASON_, LAST_ERROR_ from FLW_PUBSUB_INBOX where MESSAGE_ID_ = ? order by ID_";
         try (Connection connection = database.getConnection();
                 PreparedStatement query = connection.prepareStatement(sql)) {
             query.setString(1, messageId);
-            List<MessageOutcome> outcomes = new ArrayList<>();
+            List<StoredOutcome> outcomes = new ArrayList<>();
             try (ResultSet rows = query.executeQuery()) {
                 while (rows.next()) {
-                    outcomes.add(new MessageOutcome(
+                    outcomes.add(new StoredOutcome(
                             rows.getString(1), rows.getString(2), rows.getString(3), rows.getString(4)));
                 }
             }

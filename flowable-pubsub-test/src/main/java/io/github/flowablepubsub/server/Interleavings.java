@@ -65,6 +65,37 @@ public final class Interleavings {
             String state,
             @Nullable String reason) {}
 
+    private record RunView(FinishedRun run) implements Run {
+
+        @Override
+        public List<Message> messages() {
+            return run.messages().stream().map(RunView::message).toList();
+        }
+
+        @Override
+        public List<Message> delivered(String eventKey) {
+            return run.delivered().stream()
+                    .filter(message -> eventKey.equals(message.event()))
+                    .map(RunView::message)
+                    .toList();
+        }
+
+        @Override
+        public List<String> steps() {
+            return run.steps();
+        }
+
+        private static Message message(FinishedRun.Message message) {
+            return new Message(
+                    message.topic(),
+                    message.body(),
+                    message.attributes(),
+                    message.event(),
+                    message.state(),
+                    message.reason());
+        }
+    }
+
     private final Scenario scenario = new Scenario();
     private final Consumer<Scenario> player;
 
@@ -235,7 +266,7 @@ public final class Interleavings {
      *     database, or the runs reach a case, an external worker task, or a channel with {@code afterCorrelation}
      */
     public void check(Consumer<Run> assertions) {
-        scenario.assertions = assertions;
+        scenario.assertions = run -> assertions.accept(new RunView(run));
         player.accept(scenario);
     }
 

@@ -280,7 +280,7 @@ final class LiveSubscription {
         });
     }
 
-    SubscriptionStats stats() {
+    SubscriptionCounts stats() {
         lock.lock();
         try {
             return counters.stats(queue, receivers.streams());

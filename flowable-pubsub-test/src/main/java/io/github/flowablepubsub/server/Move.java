@@ -25,7 +25,7 @@ record Move(Step step, @Nullable Overtaking overtaking) {
         this(step, null);
     }
 
-    /** Returns the move as a word of {@link Interleavings#replay}, such as {@code book[0]<m2}. */
+    /** Returns the move as a word of {@code Interleavings.replay}, such as {@code book[0]<m2}. */
     String key() {
         return overtaking == null
                 ? step.key()

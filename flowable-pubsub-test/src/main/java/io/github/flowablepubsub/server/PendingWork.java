@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /** Finds the work that the server, the plugin or the engine will do without further input. Serves one wait. */
-record PendingWork(PubSubServer server, DataSource database, PolledMessages polled) {
+record PendingWork(Registry server, DataSource database, PolledMessages polled) {
 
     /**
      * How long to give the plugin to reopen a {@code WAITING} message whose new receiver the queries below can't
@@ -81,7 +81,7 @@ record PendingWork(PubSubServer server, DataSource database, PolledMessages poll
 
     private static final Kind TIMERS = new Kind("due timer jobs", JOB, "ACT_RU_TIMER_JOB where DUEDATE_ <= ?");
 
-    PendingWork(PubSubServer server, DataSource database) {
+    PendingWork(Registry server, DataSource database) {
         this(server, database, new PolledMessages(database));
     }
 
@@ -135,10 +135,10 @@ record PendingWork(PubSubServer server, DataSource database, PolledMessages poll
      * as idle only if no message was acked while the database was read.
      */
     private List<String> snapshot(Instant now, Set<Long> ignoredRows) {
-        Map<String, SubscriptionStats> before = server.registry().stats();
+        Map<String, SubscriptionCounts> before = server.stats();
         List<String> inDatabase = inDatabase(kinds(ignoredRows), Timestamp.from(now));
         List<String> inServer = new ArrayList<>();
-        server.registry().stats().forEach((name, stats) -> {
+        server.stats().forEach((name, stats) -> {
             if (stats.unacked() > 0) {
                 inServer.add("unacked messages of " + name + ": " + stats.unacked()
                         + (stats.openStreams() == 0 ? ", and no client is connected to it" : ""));

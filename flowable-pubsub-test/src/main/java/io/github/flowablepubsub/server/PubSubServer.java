@@ -49,7 +49,7 @@ import java.util.concurrent.TimeUnit;
 public final class PubSubServer implements AutoCloseable {
 
     /** The project of topics and subscriptions that are given by their short name. */
-    public static final String PROJECT = "sample";
+    public static final String PROJECT = ResourceNames.DEFAULT_PROJECT;
 
     private static final String HOST = "127.0.0.1";
     // Twice the message size limit, so that an oversized message gets a readable error instead of a transport failure.
@@ -57,12 +57,13 @@ public final class PubSubServer implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Registry registry;
-    private final SchemaService schemas = new SchemaService();
+    private final SchemaService schemas;
     private final Timers timers;
     private final Server server;
 
     private PubSubServer(int port, InstantSource clock, List<ServerInterceptor> interceptors) {
         registry = new Registry(clock);
+        schemas = registry.schemas();
         timers = new Timers(registry::sweep);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(loopback(), port))
                 .maxInboundMessageSize(MAX_INBOUND_BYTES)
@@ -263,8 +264,7 @@ public final class PubSubServer implements AutoCloseable {
      * remembered, up to 64 MiB.
      */
     public List<PubsubMessage> published(String topic) {
-        String name = ResourceNames.topic(topic);
-        return registry.isImplicit(name) ? List.of() : registry.topic(name).latest();
+        return registry.published(ResourceNames.topic(topic));
     }
 
     /**
@@ -301,7 +301,19 @@ public final class PubSubServer implements AutoCloseable {
 
     /** Returns a consistent snapshot of a Pub/Sub subscription's counters. */
     public SubscriptionStats stats(String subscription) {
-        return find(subscription).stats();
+        SubscriptionCounts counts = find(subscription).stats();
+        return new SubscriptionStats(
+                counts.backlog(),
+                counts.outstanding(),
+                counts.unacked(),
+                counts.deliveries(),
+                counts.acks(),
+                counts.ignoredAcks(),
+                counts.nacks(),
+                counts.expirations(),
+                counts.deadLettered(),
+                counts.openStreams(),
+                counts.streamsOpened());
     }
 
     /** Returns how many messages of a Pub/Sub subscription are not acked yet, whether delivered or not. */
@@ -414,7 +426,6 @@ public final class PubSubServer implements AutoCloseable {
      * subscription while a connected client acks or nacks its outstanding messages.
      */
     public void reset() {
-        schemas.healAll();
         registry.reset();
     }
 

@@ -20,7 +20,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** All topics and subscriptions by full name. Creation and deletion are mutually exclusive; reads never block. */
+/**
+ * All topics, subscriptions and schemas by full name. Creation and deletion are mutually exclusive; reads never block.
+ */
 final class Registry implements DeadLetterTopics {
 
     private final InstantSource clock;
@@ -28,6 +30,7 @@ final class Registry implements DeadLetterTopics {
     private final ConcurrentSkipListMap<String, LiveTopic> topics = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<String, LiveSubscription> subscriptions = new ConcurrentSkipListMap<>();
     private final Set<String> deletedTopics = ConcurrentHashMap.newKeySet();
+    private final SchemaService schemas = new SchemaService();
     private volatile boolean implicitTopics;
 
     /**
@@ -108,6 +111,11 @@ final class Registry implements DeadLetterTopics {
         return true;
     }
 
+    /** Returns the latest messages of a topic, oldest first. */
+    List<PubsubMessage> published(String topic) {
+        return isImplicit(topic) ? List.of() : topic(topic).latest();
+    }
+
     List<String> publish(String topic, List<PubsubMessage> messages) {
         return topic(topic).publish(messages);
     }
@@ -173,7 +181,7 @@ final class Registry implements DeadLetterTopics {
     }
 
     /** Returns the counters of all subscriptions, by full name. */
-    Map<String, SubscriptionStats> stats() {
+    Map<String, SubscriptionCounts> stats() {
         return ImmutableMap.copyOf(Maps.transformValues(subscriptions, LiveSubscription::stats));
     }
 
@@ -181,7 +189,12 @@ final class Registry implements DeadLetterTopics {
         return List.copyOf(topics.keySet());
     }
 
+    SchemaService schemas() {
+        return schemas;
+    }
+
     void reset() {
+        schemas.healAll();
         subscriptions.values().forEach(LiveSubscription::reset);
         forgetPublished();
     }

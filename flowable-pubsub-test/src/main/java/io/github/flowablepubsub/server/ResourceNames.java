@@ -8,6 +8,9 @@ import java.util.regex.Pattern;
  */
 final class ResourceNames {
 
+    /** The project of a short name. */
+    static final String DEFAULT_PROJECT = "sample";
+
     /** What a subscription shows as its topic after the topic was deleted. */
     static final String DELETED_TOPIC = "_deleted-topic_";
 
@@ -60,7 +63,7 @@ final class ResourceNames {
     }
 
     private static String full(String name, String kind) {
-        return name.contains("/") ? name : "projects/" + PubSubServer.PROJECT + "/" + kind + "/" + name;
+        return name.contains("/") ? name : "projects/" + DEFAULT_PROJECT + "/" + kind + "/" + name;
     }
 
     private static void require(Pattern pattern, String name, String form) {

@@ -54,19 +54,19 @@ final class RunMessage {
         return (name() + " " + Ascii.truncate(text, MAX_SHOWN, "...")).strip();
     }
 
-    List<Interleavings.Message> outcomes() {
+    List<FinishedRun.Message> outcomes() {
         return rows.isEmpty()
                 ? List.of(outcome(null, "DROPPED", null))
                 : rows.stream().map(this::outcome).toList();
     }
 
-    Interleavings.Message outcome(InboxRow row) {
+    FinishedRun.Message outcome(InboxRow row) {
         return outcome(row.event(), row.outcome().state(), row.outcome().reason());
     }
 
-    private Interleavings.Message outcome(@Nullable String event, String state, @Nullable String reason) {
+    private FinishedRun.Message outcome(@Nullable String event, String state, @Nullable String reason) {
         PubsubMessage content = publication.content();
-        return new Interleavings.Message(
+        return new FinishedRun.Message(
                 ResourceNames.id(publication.topic()),
                 content.getData().toStringUtf8(),
                 content.getAttributesMap(),

@@ -16,18 +16,6 @@ final class RunPlayer {
     /** How often a job or a delivery may fail. It is Flowable's default for jobs. */
     static final int MAX_ATTEMPTS = 3;
 
-    private record Outcomes(
-            List<Interleavings.Message> messages, List<Interleavings.Message> inDelivery, List<String> steps)
-            implements Interleavings.Run {
-
-        @Override
-        public List<Interleavings.Message> delivered(String eventKey) {
-            return inDelivery.stream()
-                    .filter(message -> eventKey.equals(message.event()))
-                    .toList();
-        }
-    }
-
     private final Stage stage;
     private final Scenario scenario;
     private final Coverage coverage;
@@ -184,11 +172,11 @@ final class RunPlayer {
     }
 
     private Optional<Problem> runAssertions() {
-        List<Interleavings.Message> messages = arrivals.arrived().stream()
+        List<FinishedRun.Message> messages = arrivals.arrived().stream()
                 .flatMap(message -> message.outcomes().stream())
                 .toList();
         try {
-            scenario.assertions.accept(new Outcomes(messages, deliveries.delivered(), List.copyOf(steps)));
+            scenario.assertions.accept(new FinishedRun(messages, deliveries.delivered(), List.copyOf(steps)));
             return Optional.empty();
         } catch (RuntimeException | AssertionError e) {
             String detail = e instanceof AssertionError && e.getMessage() != null ? e.getMessage() : e.toString();

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a test has listed and set through {@link Interleavings}, which documents each field. */
+/** What a test has listed and set through {@code Interleavings}, which documents each field. */
 final class Scenario {
 
     /** A message for a topic, which is given by its full name. */
@@ -37,5 +37,5 @@ final class Scenario {
     @Nullable
     String replay;
 
-    Consumer<Interleavings.Run> assertions = run -> {};
+    Consumer<FinishedRun> assertions = run -> {};
 }

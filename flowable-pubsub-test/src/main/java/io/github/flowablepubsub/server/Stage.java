@@ -28,7 +28,7 @@ import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;
  */
 final class Stage implements AutoCloseable {
 
-    final PubSubServer server;
+    final Registry server;
     final TestEngine testEngine;
     final ProcessEngine engine;
     final PluginInternals plugin;
@@ -47,7 +47,7 @@ final class Stage implements AutoCloseable {
     private final AsyncExecutor executor;
     private final boolean executorWasActive;
 
-    private Stage(PubSubServer server, TestEngine testEngine, InboxTables tables, Duration timeout) {
+    private Stage(Registry server, TestEngine testEngine, InboxTables tables, Duration timeout) {
         this.server = server;
         this.testEngine = testEngine;
         this.engine = testEngine.engine();
@@ -62,14 +62,13 @@ final class Stage implements AutoCloseable {
 
     /** Leaves out the Pub/Sub subscriptions that the test's server lacks. A new consumer may still be creating one. */
     private List<PluginInternals.Source> existing(List<PluginInternals.Source> all) {
-        Predicate<PluginInternals.Source> exists =
-                source -> server.registry().stats().containsKey(source.subscription());
+        Predicate<PluginInternals.Source> exists = source -> server.stats().containsKey(source.subscription());
         boolean unused =
                 Polling.until(timeout, () -> all.stream().allMatch(exists.or(plugin::hasError)), Boolean::booleanValue);
         return all.stream().filter(exists).toList();
     }
 
-    static Stage takeOver(PubSubServer server, TestEngine engine, InboxTables tables, Duration timeout) {
+    static Stage takeOver(Registry server, TestEngine engine, InboxTables tables, Duration timeout) {
         Stage stage = new Stage(server, engine, tables, timeout);
         if (!stage.plugin.isRunning()) {
             throw new IllegalStateException("The Pub/Sub plugin is stopped. Start it before the interleavings");
@@ -131,7 +130,7 @@ final class Stage implements AutoCloseable {
         testEngine.deleteProcessInstances(run.instances());
         ManagementService jobs = engine.getManagementService();
         jobs.createJobQuery().list().stream().filter(run::isSignalOfRun).forEach(job -> jobs.deleteJob(job.getId()));
-        Set<String> published = server.registry().topicNames().stream()
+        Set<String> published = server.topicNames().stream()
                 .flatMap(topic -> server.published(topic).stream())
                 .map(PubsubMessage::getMessageId)
                 .collect(Collectors.toSet());
@@ -139,7 +138,7 @@ final class Stage implements AutoCloseable {
             throw sharedDatabase("the inbox has a message that did not come from the test's server");
         }
         emptyTables();
-        server.registry().forgetPublished();
+        server.forgetPublished();
     }
 
     /** An action may enter a message as an operator does. */

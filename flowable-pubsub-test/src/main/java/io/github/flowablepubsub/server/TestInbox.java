@@ -120,7 +120,7 @@ public final class TestInbox {
      * @throws IllegalStateException if the tables can't be read, or the thread is interrupted
      */
     public void awaitIdle() {
-        PendingWork work = new PendingWork(server, tables.database());
+        PendingWork work = new PendingWork(server.registry(), tables.database());
         Optional<TestEngine> clock = engine.get();
         List<String> busy = Polling.until(
                 timeout, () -> work.describe(clock.map(TestEngine::now).orElseGet(Instant::now)), List::isEmpty);
@@ -153,7 +153,7 @@ public final class TestInbox {
         Predicate<MessageOutcome> wanted =
                 condition.and(outcome -> channelKey == null || channelKey.equals(outcome.channelKey()));
         List<MessageOutcome> last = Polling.until(
-                timeout, () -> tables.outcomes(messageId), all -> all.stream().anyMatch(wanted));
+                timeout, () -> outcomes(messageId), all -> all.stream().anyMatch(wanted));
         String found = last.isEmpty()
                 ? "it is not in the inbox. No channel consumes its topic, or it was nacked or dropped as a duplicate"
                 : last.toString();
@@ -162,6 +162,12 @@ public final class TestInbox {
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(
                         "Message " + messageId + " has not reached " + what + " within " + timeout + ": " + found));
+    }
+
+    private List<MessageOutcome> outcomes(String messageId) {
+        return tables.outcomes(messageId).stream()
+                .map(row -> new MessageOutcome(row.channelKey(), row.state(), row.reason(), row.error()))
+                .toList();
     }
 
     /**
@@ -213,7 +219,7 @@ public final class TestInbox {
     public Interleavings interleavings() {
         TestEngine found = requireEngine();
         return new Interleavings(scenario -> {
-            try (Stage stage = Stage.takeOver(server, found, tables, timeout)) {
+            try (Stage stage = Stage.takeOver(server.registry(), found, tables, timeout)) {
                 new Exploration(stage, scenario).play();
             }
         });

@@ -1,0 +1,23 @@
+package io.github.flowablepubsub.server;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the test's assertions get to see of a run.
+ *
+ * @param messages the messages in the sequence of their arrival
+ * @param delivered the messages that have reached a receiver, in the sequence of their delivery
+ */
+record FinishedRun(List<Message> messages, List<Message> delivered, List<String> steps) {
+
+    /** A message and its outcome. {@code Interleavings.Message} documents each component. */
+    record Message(
+            String topic,
+            String body,
+            Map<String, String> attributes,
+            @Nullable String event,
+            String state,
+            @Nullable String reason) {}
+}
