@@ -215,6 +215,10 @@ public final class PubSubRuntime implements EngineLifecycleListener {
         return node.channels.unusable();
     }
 
+    Components node() {
+        return node;
+    }
+
     InstanceMonitor monitor() {
         return node.monitor;
     }

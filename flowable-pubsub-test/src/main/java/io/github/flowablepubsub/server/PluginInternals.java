@@ -2,7 +2,6 @@ package io.github.flowablepubsub.server;
 
 import com.google.pubsub.v1.PubsubMessage;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.flowable.engine.ProcessEngine;
@@ -11,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of the plugin that the interleavings drive. The relay's workers would deliver several messages at once, so
  * that no run could be repeated. The interleavings stop the workers, and call the workers' delivery themselves.
+ *
+ * <p>Call only the supported API here, and the channel's {@code TestKitAccess} for all else. The compiler then sees a
+ * rename of the channel's internals.
  */
 final class PluginInternals {
 
@@ -20,13 +22,11 @@ final class PluginInternals {
     record Triggered(String instance, @Nullable String elementId) {}
 
     private final PluginObject runtime;
-    private final PluginObject node;
-    private final PluginObject relay;
+    private final PluginObject access;
 
     PluginInternals(ProcessEngine engine) {
         runtime = PluginObject.runtimeOf(engine);
-        node = runtime.field("node");
-        relay = node.field("relay");
+        access = runtime.create("engine.TestKitAccess", runtime);
     }
 
     boolean isRunning() {
@@ -34,35 +34,27 @@ final class PluginInternals {
     }
 
     void stopWorkers(Duration timeout) {
-        relay.call("stop", timeout);
+        access.call("stopWorkers", timeout);
     }
 
     void startWorkers() {
-        relay.call("start");
+        access.call("startWorkers");
     }
 
     /** Makes one delivery attempt for the oldest open message of the row's lane. */
     void deliverNext(InboxRow.Lane lane) {
-        PluginObject channel = runtime.create("inbox.ChannelId", lane.channel(), lane.tenant());
-        relay.field("delivery").call("deliver", runtime.create("inbox.Lane", channel, lane.orderKey()));
+        access.call("deliverNext", lane.channel(), lane.tenant(), lane.orderKey());
     }
 
     /** Waits until the node has loaded the deployed channels, and returns what they consume. */
     List<Source> sources() {
-        node.field("refreshChannels").as(Runnable.class).run();
-        List<Source> sources = new ArrayList<>();
-        for (PluginObject channel : node.field("channels").call("all").elements()) {
-            PluginObject id = channel.call("id");
-            String ack = channel.call("config").call("policy").call("ack").text();
-            for (PluginObject subscription : channel.call("subscriptions").elements()) {
-                sources.add(new Source(
-                        subscription.text(),
-                        id.call("key").text(),
-                        id.call("tenantId").text(),
-                        ack.equals("AFTER_CORRELATION")));
-            }
-        }
-        return sources;
+        return access.call("sources").elements().stream()
+                .map(source -> new Source(
+                        source.call("subscription").text(),
+                        source.call("channel").text(),
+                        source.call("tenant").text(),
+                        source.call("acksAfterCorrelation").as(Boolean.class)))
+                .toList();
     }
 
     /** Returns how many duplicates the consumer of a Pub/Sub subscription has dropped since it was created. */
@@ -96,10 +88,10 @@ final class PluginInternals {
 
     /** Reads the receivers from a row's column {@code TRIGGERED_}. */
     List<Triggered> triggered(@Nullable String column) {
-        return runtime.callStatic("store.Triggered", "parse", column).call("receivers").elements().stream()
+        return access.call("triggered", column).elements().stream()
                 .map(receiver -> new Triggered(
                         receiver.call("instance").text(),
-                        receiver.call("activity").textOrNull()))
+                        receiver.call("elementId").textOrNull()))
                 .toList();
     }
 

@@ -1,6 +1,5 @@
 package io.github.flowablepubsub.server;
 
-import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -35,24 +34,10 @@ record PluginObject(@Nullable Object value) {
                         + " runs without the Pub/Sub plugin. Add flowable-pubsub-channel, and leave it enabled"));
     }
 
-    PluginObject field(String name) {
-        return access(() -> {
-            Field field = as(Object.class).getClass().getDeclaredField(name);
-            field.setAccessible(true);
-            return field.get(value);
-        });
-    }
-
-    /** Calls a method. An argument may be another {@code PluginObject}. */
+    /** Calls a public method. An argument may be another {@code PluginObject}. */
     PluginObject call(String method, @Nullable Object... arguments) {
         Object[] values = unwrap(arguments);
         return access(() -> find(as(Object.class).getClass(), method, values).invoke(value, values));
-    }
-
-    /** Calls a static method of a class, whose name is relative to the plugin's root package. */
-    PluginObject callStatic(String type, String method, @Nullable Object... arguments) {
-        Object[] values = unwrap(arguments);
-        return access(() -> find(load(type), method, values).invoke(null, values));
     }
 
     /** Creates an object of a class, whose name is relative to the plugin's root package. */
@@ -91,9 +76,8 @@ record PluginObject(@Nullable Object value) {
     }
 
     private static Method find(Class<?> type, String name, Object[] arguments) throws NoSuchMethodException {
-        for (Method method : type.getDeclaredMethods()) {
+        for (Method method : type.getMethods()) {
             if (method.getName().equals(name) && accepts(method, arguments)) {
-                method.setAccessible(true);
                 return method;
             }
         }

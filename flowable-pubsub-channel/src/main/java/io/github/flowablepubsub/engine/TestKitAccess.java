@@ -1,0 +1,63 @@
+package io.github.flowablepubsub.engine;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.store.Triggered;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that the test kit needs of a node beyond the supported API. The kit is built before this module, so its {@code
+ * PluginInternals} calls this class by reflection. Keep the two in step.
+ */
+@Internal
+public final class TestKitAccess {
+
+    /** A Pub/Sub subscription, by its full name, and the channel that consumes it. */
+    public record Source(String subscription, String channel, String tenant, boolean acksAfterCorrelation) {}
+
+    /** An instance that a message has triggered, and the element that waited. */
+    public record Receiver(String instance, @Nullable String elementId) {}
+
+    private final Components node;
+
+    public TestKitAccess(PubSubRuntime runtime) {
+        node = runtime.node();
+    }
+
+    public void stopWorkers(Duration timeout) {
+        node.relay.stop(timeout);
+    }
+
+    public void startWorkers() {
+        node.relay.start();
+    }
+
+    /** Makes one delivery attempt for the oldest open message of a lane, on the caller's thread. */
+    public void deliverNext(String channel, String tenant, String orderKey) {
+        node.relay.deliverNext(new Lane(new ChannelId(channel, tenant), orderKey));
+    }
+
+    /** Waits until the node has loaded the deployed channels, and returns what they consume. */
+    public List<Source> sources() {
+        node.refreshChannels.run();
+        return node.channels.all().stream()
+                .flatMap(channel -> channel.subscriptions().stream()
+                        .map(subscription -> new Source(
+                                subscription,
+                                channel.id().key(),
+                                channel.id().tenantId(),
+                                channel.config().policy().ack() == ChannelPolicy.Ack.AFTER_CORRELATION)))
+                .toList();
+    }
+
+    /** Reads the receivers from a row's column {@code TRIGGERED_}. */
+    public List<Receiver> triggered(@Nullable String column) {
+        return Triggered.parse(column).receivers().stream()
+                .map(receiver -> new Receiver(receiver.instance(), receiver.activity()))
+                .toList();
+    }
+}
