@@ -3,6 +3,7 @@ package io.github.flowablepubsub.server;
 import com.google.protobuf.Timestamp;
 import com.google.pubsub.v1.PubsubMessage;
 import com.google.pubsub.v1.Subscription;
+import io.github.flowablepubsub.server.support.Polling;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.LinkedHashMap;

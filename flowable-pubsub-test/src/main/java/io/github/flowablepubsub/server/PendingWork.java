@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.server;
 
+import io.github.flowablepubsub.server.support.Polling;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

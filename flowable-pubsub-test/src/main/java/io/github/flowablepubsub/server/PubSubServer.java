@@ -6,6 +6,7 @@ import com.google.pubsub.v1.PubsubMessage;
 import com.google.pubsub.v1.Schema;
 import com.google.pubsub.v1.SchemaSettings;
 import com.google.pubsub.v1.Topic;
+import io.github.flowablepubsub.server.support.Polling;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.server;
 
+import io.github.flowablepubsub.server.support.Polling;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

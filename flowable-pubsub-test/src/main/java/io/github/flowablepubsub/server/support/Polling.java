@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.support;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -6,9 +6,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Polls for a condition that another thread or the database will bring about. */
-final class Polling {
+@Internal
+public final class Polling {
 
-    static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration INTERVAL = Duration.ofMillis(20);
 
@@ -17,12 +18,12 @@ final class Polling {
     /**
      * Polls {@code read} until its value meets the condition or the timeout expires, and returns the last value read.
      */
-    static <T> T until(Duration timeout, Supplier<T> read, Predicate<T> condition) {
+    public static <T> T until(Duration timeout, Supplier<T> read, Predicate<T> condition) {
         return until(timeout, INTERVAL, read, condition);
     }
 
     /** Polls as {@link #until} does, for a condition that is expected within milliseconds. */
-    static <T> T eagerlyUntil(Duration timeout, Supplier<T> read, Predicate<T> condition) {
+    public static <T> T eagerlyUntil(Duration timeout, Supplier<T> read, Predicate<T> condition) {
         return until(timeout, Duration.ofMillis(1), read, condition);
     }
 
@@ -36,7 +37,7 @@ final class Polling {
         return value;
     }
 
-    static void sleep(Duration time) {
+    public static void sleep(Duration time) {
         try {
             TimeUnit.MILLISECONDS.sleep(time.toMillis());
         } catch (InterruptedException e) {
