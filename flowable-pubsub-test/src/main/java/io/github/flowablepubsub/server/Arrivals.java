@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.server;
 
 import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.server.broker.ResourceNames;
 import io.github.flowablepubsub.server.support.Polling;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -5,6 +5,8 @@ import com.google.common.base.Strings;
 import com.google.pubsub.v1.PubsubMessage;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.github.flowablepubsub.server.broker.MessageJson;
+import io.github.flowablepubsub.server.broker.ResourceNames;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.BufferedWriter;

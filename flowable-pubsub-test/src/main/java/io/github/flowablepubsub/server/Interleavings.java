@@ -2,6 +2,7 @@ package io.github.flowablepubsub.server;
 
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.server.broker.ResourceNames;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.server;
 
+import io.github.flowablepubsub.server.broker.Registry;
+import io.github.flowablepubsub.server.broker.SubscriptionCounts;
 import io.github.flowablepubsub.server.support.Polling;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.server;
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.server.broker.ResourceNames;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

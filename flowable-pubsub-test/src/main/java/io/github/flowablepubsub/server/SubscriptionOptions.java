@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.server;
 
 import com.google.pubsub.v1.Subscription;
+import io.github.flowablepubsub.server.broker.ResourceNames;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,0 +1,235 @@
+package io.github.flowablepubsub.server.broker;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import com.google.protobuf.FieldMask;
+import com.google.protobuf.Timestamp;
+import com.google.protobuf.util.Timestamps;
+import com.google.pubsub.v1.PubsubMessage;
+import com.google.pubsub.v1.Subscription;
+import com.google.pubsub.v1.Topic;
+import io.github.flowablepubsub.server.support.Internal;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * All topics, subscriptions and schemas by full name. Creation and deletion are mutually exclusive; reads never block.
+ */
+@Internal
+public final class Registry implements DeadLetterTopics {
+
+    private final InstantSource clock;
+    private final List<Consumer<Subscription>> listeners = new CopyOnWriteArrayList<>();
+    private final ConcurrentSkipListMap<String, LiveTopic> topics = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<String, LiveSubscription> subscriptions = new ConcurrentSkipListMap<>();
+    private final Set<String> deletedTopics = ConcurrentHashMap.newKeySet();
+    private final SchemaService schemas = new SchemaService();
+    private volatile boolean implicitTopics;
+
+    /**
+     * Creates an empty registry.
+     *
+     * @param clock the source of publish times, against which retention is also measured
+     */
+    public Registry(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    public synchronized Topic createTopic(Topic config) {
+        SupportedFields.require(config);
+        return createTopic(config, UnaryOperator.identity());
+    }
+
+    /** Creates a topic that passes each published message through the given function. */
+    public synchronized Topic createTopic(Topic config, UnaryOperator<PubsubMessage> stamp) {
+        ResourceNames.requireTopic(config.getName());
+        if (topics.putIfAbsent(config.getName(), new LiveTopic(config, this::now, stamp)) != null) {
+            throw Errors.exists(config.getName());
+        }
+        return config;
+    }
+
+    /** Enables creating topics on first use, by {@link #createIfImplicit}. A deleted topic is not created again. */
+    public void allowImplicitTopics() {
+        implicitTopics = true;
+    }
+
+    /** Returns whether the topic is missing, and would be created on first use. */
+    boolean isImplicit(String name) {
+        return implicitTopics && !topics.containsKey(name) && !deletedTopics.contains(name);
+    }
+
+    public void createIfImplicit(String name) {
+        if (isImplicit(name)) {
+            synchronized (this) {
+                if (isImplicit(name)) {
+                    createTopic(Topic.newBuilder().setName(name).build());
+                }
+            }
+        }
+    }
+
+    LiveTopic topic(String name) {
+        LiveTopic topic = topics.get(name);
+        if (topic == null) {
+            throw Errors.notFound(name).asRuntimeException();
+        }
+        return topic;
+    }
+
+    NavigableMap<String, Topic> topics(String project) {
+        String prefix = ResourceNames.prefix(project, "topics");
+        TreeMap<String, Topic> found = new TreeMap<>();
+        topics.tailMap(prefix).forEach((name, topic) -> {
+            if (name.startsWith(prefix)) {
+                found.put(name, topic.config());
+            }
+        });
+        return found;
+    }
+
+    public synchronized void deleteTopic(String name) {
+        topic(name).delete();
+        deletedTopics.add(name);
+        topics.remove(name);
+    }
+
+    @Override
+    public boolean forward(String topic, PubsubMessage message) {
+        LiveTopic found = topics.get(topic);
+        if (found == null) {
+            return false;
+        }
+        found.accept(List.of(message));
+        return true;
+    }
+
+    /** Returns the latest messages of a topic, oldest first. */
+    public List<PubsubMessage> published(String topic) {
+        return isImplicit(topic) ? List.of() : topic(topic).latest();
+    }
+
+    public List<String> publish(String topic, List<PubsubMessage> messages) {
+        return topic(topic).publish(messages);
+    }
+
+    public synchronized Subscription createSubscription(Subscription request) {
+        String name = request.getName();
+        ResourceNames.requireSubscription(name);
+        ResourceNames.requireTopic(request.getTopic());
+        SupportedFields.require(request);
+        if (subscriptions.containsKey(name)) {
+            throw Errors.exists(name);
+        }
+        LiveTopic topic = topic(request.getTopic());
+        Subscription config = SubscriptionConfig.complete(request);
+        requireDeadLetterTopic(config);
+        LiveSubscription subscription = new LiveSubscription(config, this);
+        // Register the name before the first message can reach the subscription.
+        subscriptions.put(name, subscription);
+        topic.attach(subscription);
+        listeners.forEach(listener -> listener.accept(config));
+        return subscription.config();
+    }
+
+    synchronized Subscription updateSubscription(Subscription request, FieldMask mask) {
+        LiveSubscription subscription = subscription(request.getName());
+        Subscription config = SubscriptionConfig.update(subscription.config(), request, mask);
+        requireDeadLetterTopic(config);
+        subscription.reconfigure(config);
+        return config;
+    }
+
+    public LiveSubscription subscription(String name) {
+        LiveSubscription subscription = subscriptions.get(name);
+        if (subscription == null) {
+            throw Errors.notFound(name).asRuntimeException();
+        }
+        return subscription;
+    }
+
+    NavigableMap<String, Subscription> subscriptions(String project) {
+        String prefix = ResourceNames.prefix(project, "subscriptions");
+        TreeMap<String, Subscription> found = new TreeMap<>();
+        subscriptions.tailMap(prefix).forEach((name, subscription) -> {
+            if (name.startsWith(prefix)) {
+                found.put(name, subscription.config());
+            }
+        });
+        return found;
+    }
+
+    public synchronized void deleteSubscription(String name) {
+        LiveSubscription subscription = subscription(name);
+        subscriptions.remove(name);
+        LiveTopic topic = topics.get(subscription.config().getTopic());
+        if (topic != null) {
+            topic.detach(subscription);
+        }
+        subscription.delete();
+    }
+
+    public void onSubscription(Consumer<Subscription> listener) {
+        listeners.add(listener);
+    }
+
+    /** Returns the counters of all subscriptions, by full name. */
+    public Map<String, SubscriptionCounts> stats() {
+        return ImmutableMap.copyOf(Maps.transformValues(subscriptions, LiveSubscription::stats));
+    }
+
+    public List<String> topicNames() {
+        return List.copyOf(topics.keySet());
+    }
+
+    public SchemaService schemas() {
+        return schemas;
+    }
+
+    public void reset() {
+        schemas.healAll();
+        subscriptions.values().forEach(LiveSubscription::reset);
+        forgetPublished();
+    }
+
+    public void forgetPublished() {
+        topics.values().forEach(LiveTopic::forgetLatest);
+    }
+
+    void seek(String subscription, Timestamp time) {
+        subscription(subscription).seek(time, now());
+    }
+
+    /**
+     * Does the periodic upkeep of each Pub/Sub subscription: expires ack deadlines, ends elapsed retry backoffs, and
+     * drops messages whose retention has ended.
+     */
+    public void sweep() {
+        long nanoTime = System.nanoTime();
+        Timestamp now = now();
+        subscriptions.values().forEach(subscription -> {
+            subscription.sweep(nanoTime);
+            subscription.forget(now);
+        });
+    }
+
+    /** Returns the current time with millisecond precision, like Pub/Sub's publish times. */
+    private Timestamp now() {
+        return Timestamps.fromMillis(clock.millis());
+    }
+
+    private void requireDeadLetterTopic(Subscription config) {
+        if (config.hasDeadLetterPolicy()) {
+            topic(config.getDeadLetterPolicy().getDeadLetterTopic());
+        }
+    }
+}
