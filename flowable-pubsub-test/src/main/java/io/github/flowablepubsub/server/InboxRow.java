@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.server;
 
+import io.github.flowablepubsub.server.helpers.StoredOutcome;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

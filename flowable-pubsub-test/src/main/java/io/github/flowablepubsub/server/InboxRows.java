@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.server;
 
+import io.github.flowablepubsub.server.helpers.InboxTables;
+import io.github.flowablepubsub.server.helpers.StoredOutcome;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.server;
 
+import io.github.flowablepubsub.server.helpers.PluginObject;
 import java.util.List;
 import java.util.Map;
 import org.flowable.engine.ProcessEngine;

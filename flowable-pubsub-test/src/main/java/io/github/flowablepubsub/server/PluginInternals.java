@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.server;
 
 import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.server.helpers.PluginObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.server;
 
+import io.github.flowablepubsub.server.helpers.TestEngine;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,8 @@ package io.github.flowablepubsub.server;
 import com.google.common.base.Throwables;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.server.broker.Registry;
+import io.github.flowablepubsub.server.helpers.InboxTables;
+import io.github.flowablepubsub.server.helpers.TestEngine;
 import io.github.flowablepubsub.server.support.Polling;
 import java.time.Duration;
 import java.util.ArrayList;

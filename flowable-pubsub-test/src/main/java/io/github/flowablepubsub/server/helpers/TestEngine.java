@@ -1,5 +1,6 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.helpers;
 
+import io.github.flowablepubsub.server.support.Internal;
 import io.github.flowablepubsub.server.support.Polling;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +25,8 @@ import org.flowable.job.api.Job;
 import org.flowable.job.service.impl.persistence.entity.JobEntity;
 
 /** The process engine under test. Also gives access to the CMMN engine, if one is configured. */
-record TestEngine(ProcessEngine engine) {
+@Internal
+public record TestEngine(ProcessEngine engine) {
 
     /**
      * A query for one kind of instance, such as running process instances, and a function that deletes such an instance
@@ -33,7 +35,7 @@ record TestEngine(ProcessEngine engine) {
     private record Instances(String name, Query<?, ?> query, Consumer<String> delete) {}
 
     /** Finds the engine in Flowable's {@code ProcessEngines} registry that uses this data source. */
-    static Optional<TestEngine> on(DataSource database) {
+    public static Optional<TestEngine> on(DataSource database) {
         return ProcessEngines.getProcessEngines().values().stream()
                 .filter(engine ->
                         Objects.equals(engine.getProcessEngineConfiguration().getDataSource(), database))
@@ -42,7 +44,7 @@ record TestEngine(ProcessEngine engine) {
     }
 
     /** Returns the time of the engine's clock, which a test may have moved. */
-    Instant now() {
+    public Instant now() {
         return engine.getProcessEngineConfiguration()
                 .getClock()
                 .getCurrentTime()
@@ -54,7 +56,7 @@ record TestEngine(ProcessEngine engine) {
      *
      * @throws IllegalStateException if a deletion keeps failing until the timeout
      */
-    boolean deleteInstances(Duration timeout) {
+    public boolean deleteInstances(Duration timeout) {
         boolean found = false;
         for (Instances kind : kinds()) {
             for (long left = kind.query().count(); left > 0; left--) {
@@ -72,7 +74,7 @@ record TestEngine(ProcessEngine engine) {
     }
 
     /** Describes the instances that exist, as in {@code running process instances (2)}; empty if there are none. */
-    List<String> contents() {
+    public List<String> contents() {
         List<String> contents = new ArrayList<>();
         for (Instances kind : kinds()) {
             long count = kind.query().count();
@@ -83,12 +85,12 @@ record TestEngine(ProcessEngine engine) {
         return contents;
     }
 
-    boolean hasCases() {
+    public boolean hasCases() {
         return caseKinds().stream().anyMatch(kind -> kind.query().count() > 0);
     }
 
     /** Deletes these process instances, as far as they exist, with their jobs and history. No job may be running. */
-    void deleteProcessInstances(Set<String> ids) {
+    public void deleteProcessInstances(Set<String> ids) {
         if (ids.isEmpty()) {
             return;
         }

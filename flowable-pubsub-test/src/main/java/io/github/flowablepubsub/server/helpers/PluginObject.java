@@ -1,5 +1,6 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.helpers;
 
+import io.github.flowablepubsub.server.support.Internal;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * An object of the plugin, used by reflection. This module can't depend on the plugin, because the plugin's tests
  * depend on this module.
  */
-record PluginObject(@Nullable Object value) {
+@Internal
+public record PluginObject(@Nullable Object value) {
 
     private static final String ROOT = "io.github.flowablepubsub.";
 
@@ -23,7 +25,7 @@ record PluginObject(@Nullable Object value) {
     }
 
     /** Returns the engine's {@code PubSubRuntime}. */
-    static PluginObject runtimeOf(ProcessEngine engine) {
+    public static PluginObject runtimeOf(ProcessEngine engine) {
         return Objects.requireNonNullElse(
                         engine.getProcessEngineConfiguration().getEngineLifecycleListeners(), List.of())
                 .stream()
@@ -35,32 +37,32 @@ record PluginObject(@Nullable Object value) {
     }
 
     /** Calls a public method. An argument may be another {@code PluginObject}. */
-    PluginObject call(String method, @Nullable Object... arguments) {
+    public PluginObject call(String method, @Nullable Object... arguments) {
         Object[] values = unwrap(arguments);
         return access(() -> find(as(Object.class).getClass(), method, values).invoke(value, values));
     }
 
     /** Creates an object of a class, whose name is relative to the plugin's root package. */
-    PluginObject create(String type, Object... arguments) {
+    public PluginObject create(String type, Object... arguments) {
         Object[] values = unwrap(arguments);
         Class<?>[] types = Arrays.stream(values).map(Object::getClass).toArray(Class<?>[]::new);
         return access(() -> load(type).getConstructor(types).newInstance(values));
     }
 
-    <T> T as(Class<T> type) {
+    public <T> T as(Class<T> type) {
         return type.cast(Objects.requireNonNull(value));
     }
 
-    String text() {
+    public String text() {
         return as(Object.class).toString();
     }
 
     @Nullable
-    String textOrNull() {
+    public String textOrNull() {
         return value == null ? null : text();
     }
 
-    List<PluginObject> elements() {
+    public List<PluginObject> elements() {
         Collection<?> elements = as(Collection.class);
         return elements.stream().map(PluginObject::new).toList();
     }

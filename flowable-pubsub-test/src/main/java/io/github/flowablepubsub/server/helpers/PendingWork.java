@@ -1,7 +1,8 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.helpers;
 
 import io.github.flowablepubsub.server.broker.Registry;
 import io.github.flowablepubsub.server.broker.SubscriptionCounts;
+import io.github.flowablepubsub.server.support.Internal;
 import io.github.flowablepubsub.server.support.Polling;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /** Finds the work that the server, the plugin or the engine will do without further input. Serves one wait. */
-record PendingWork(Registry server, DataSource database, PolledMessages polled) {
+@Internal
+public record PendingWork(Registry server, DataSource database, PolledMessages polled) {
 
     /**
      * How long to give the plugin to reopen a {@code WAITING} message whose new receiver the queries below can't
@@ -84,7 +86,7 @@ record PendingWork(Registry server, DataSource database, PolledMessages polled) 
 
     private static final Kind TIMERS = new Kind("due timer jobs", JOB, "ACT_RU_TIMER_JOB where DUEDATE_ <= ?");
 
-    PendingWork(Registry server, DataSource database) {
+    public PendingWork(Registry server, DataSource database) {
         this(server, database, new PolledMessages(database));
     }
 
@@ -105,7 +107,7 @@ record PendingWork(Registry server, DataSource database, PolledMessages polled) 
      *
      * @param now the time of the engine's clock, which decides whether a timer job is due
      */
-    List<String> describe(Instant now) {
+    public List<String> describe(Instant now) {
         List<String> pending = pending(now);
         if (pending.isEmpty() && hasWaitingMessages()) {
             Polling.sleep(WAKE_UP);

@@ -1,5 +1,6 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.helpers;
 
+import io.github.flowablepubsub.server.support.Internal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -12,14 +13,15 @@ import java.util.function.Predicate;
 import javax.sql.DataSource;
 
 /** Reads and empties the plugin's tables through plain JDBC, on a connection outside the test's transaction. */
-record InboxTables(DataSource database) {
+@Internal
+public record InboxTables(DataSource database) {
 
     private static final String PREFIX = "FLW_PUBSUB_";
     private static final String JOBS = "ACT_RU_DEADLETTER_JOB where HANDLER_TYPE_ = 'pubsub-parked-message'";
     private static final int DEADLOCK = -1;
 
     /** Describes the rows that a user would miss, as in {@code inbox messages (3)}; empty if there are none. */
-    List<String> contents() {
+    public List<String> contents() {
         List<String> contents = new ArrayList<>();
         try (Connection connection = database.getConnection();
                 Statement query = connection.createStatement()) {
@@ -39,7 +41,7 @@ record InboxTables(DataSource database) {
         }
     }
 
-    List<StoredOutcome> outcomes(String messageId) {
+    public List<StoredOutcome> outcomes(String messageId) {
         String sql =
                 "select CHANNEL_KEY_, STATE_, REASON_, LAST_ERROR_ from FLW_PUBSUB_INBOX where MESSAGE_ID_ = ? order by ID_";
         try (Connection connection = database.getConnection();
@@ -58,7 +60,7 @@ record InboxTables(DataSource database) {
         }
     }
 
-    static IllegalStateException unreadable(SQLException cause) {
+    public static IllegalStateException unreadable(SQLException cause) {
         return new IllegalStateException("Can't read the inbox; is this the data source of the engine?", cause);
     }
 
@@ -66,16 +68,16 @@ record InboxTables(DataSource database) {
      * Deletes all rows of the plugin's tables, and the dead-letter jobs of parked messages. Returns true if there was
      * nothing to delete.
      */
-    boolean deleteAll() {
+    public boolean deleteAll() {
         return deleteFrom(table -> true) == 0;
     }
 
     /** Deletes what {@link #deleteAll} does. Returns false if a deadlock has prevented that. */
-    boolean tryDeleteAll() {
+    public boolean tryDeleteAll() {
         return deleteFrom(table -> true) != DEADLOCK;
     }
 
-    boolean deleteAllButLocks() {
+    public boolean deleteAllButLocks() {
         return deleteFrom(table -> !table.equalsIgnoreCase(PREFIX + "LANE")) == 0;
     }
 

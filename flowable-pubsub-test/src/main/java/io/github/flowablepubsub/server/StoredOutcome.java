@@ -1,6 +1,0 @@
-package io.github.flowablepubsub.server;
-
-import org.jspecify.annotations.Nullable;
-
-/** The state of a message, as its row in the inbox has it. {@code MessageOutcome} documents each component. */
-record StoredOutcome(String channelKey, String state, @Nullable String reason, @Nullable String error) {}
