@@ -3,6 +3,8 @@ package io.github.flowablepubsub.server;
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.server.broker.ResourceNames;
+import io.github.flowablepubsub.server.interleavings.FinishedRun;
+import io.github.flowablepubsub.server.interleavings.Scenario;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

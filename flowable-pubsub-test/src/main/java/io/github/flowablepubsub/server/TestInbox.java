@@ -3,6 +3,8 @@ package io.github.flowablepubsub.server;
 import io.github.flowablepubsub.server.helpers.InboxTables;
 import io.github.flowablepubsub.server.helpers.PendingWork;
 import io.github.flowablepubsub.server.helpers.TestEngine;
+import io.github.flowablepubsub.server.interleavings.Exploration;
+import io.github.flowablepubsub.server.interleavings.Stage;
 import io.github.flowablepubsub.server.support.Polling;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,5 +1,6 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.interleavings;
 
+import io.github.flowablepubsub.server.support.Internal;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,10 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param messages the messages in the sequence of their arrival
  * @param delivered the messages that have reached a receiver, in the sequence of their delivery
  */
-record FinishedRun(List<Message> messages, List<Message> delivered, List<String> steps) {
+@Internal
+public record FinishedRun(List<Message> messages, List<Message> delivered, List<String> steps) {
 
     /** A message and its outcome. {@code Interleavings.Message} documents each component. */
-    record Message(
+    public record Message(
             String topic,
             String body,
             Map<String, String> attributes,

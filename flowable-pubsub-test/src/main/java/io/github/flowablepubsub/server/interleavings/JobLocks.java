@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.interleavings;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.interleavings;
 
 import java.lang.reflect.InvocationTargetException;
 import java.util.function.Consumer;

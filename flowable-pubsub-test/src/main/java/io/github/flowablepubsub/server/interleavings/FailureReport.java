@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.interleavings;
 
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;

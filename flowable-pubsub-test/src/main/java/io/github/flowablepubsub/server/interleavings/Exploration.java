@@ -1,9 +1,11 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.interleavings;
 
+import io.github.flowablepubsub.server.support.Internal;
 import java.util.List;
 
 /** Plays all runs of a scenario, and fails if one of them does. */
-record Exploration(Stage stage, Scenario scenario) {
+@Internal
+public record Exploration(Stage stage, Scenario scenario) {
 
     /** Deletes a run when it has ended, also if it ends with an exception. */
     private interface CleanUp extends AutoCloseable {
@@ -11,7 +13,7 @@ record Exploration(Stage stage, Scenario scenario) {
         void close();
     }
 
-    void play() {
+    public void play() {
         String replay = scenario.replay;
         MoveChooser chooser = replay == null ? new MoveSearch(scenario.seed) : new RecordedMoves(replay);
         int runs = replay == null ? scenario.runs : 1;

@@ -1,10 +1,11 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.interleavings;
 
 import com.google.common.base.Throwables;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.server.broker.Registry;
 import io.github.flowablepubsub.server.helpers.InboxTables;
 import io.github.flowablepubsub.server.helpers.TestEngine;
+import io.github.flowablepubsub.server.support.Internal;
 import io.github.flowablepubsub.server.support.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +31,8 @@ import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;
  *
  * <p>The database may be shared by mistake, so the stage deletes only what its runs have created.
  */
-final class Stage implements AutoCloseable {
+@Internal
+public final class Stage implements AutoCloseable {
 
     final Registry server;
     final TestEngine testEngine;
@@ -72,7 +74,7 @@ final class Stage implements AutoCloseable {
         return all.stream().filter(exists).toList();
     }
 
-    static Stage takeOver(Registry server, TestEngine engine, InboxTables tables, Duration timeout) {
+    public static Stage takeOver(Registry server, TestEngine engine, InboxTables tables, Duration timeout) {
         Stage stage = new Stage(server, engine, tables, timeout);
         if (!stage.plugin.isRunning()) {
             throw new IllegalStateException("The Pub/Sub plugin is stopped. Start it before the interleavings");

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.interleavings;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

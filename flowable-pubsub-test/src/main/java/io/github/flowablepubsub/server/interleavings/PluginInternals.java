@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.interleavings;
 
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.server.helpers.PluginObject;

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.interleavings;
 
 import com.google.common.base.Throwables;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.interleavings;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;

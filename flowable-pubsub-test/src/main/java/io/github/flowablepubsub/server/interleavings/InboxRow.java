@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.server;
+package io.github.flowablepubsub.server.interleavings;
 
 import io.github.flowablepubsub.server.helpers.StoredOutcome;
 import java.util.Set;
