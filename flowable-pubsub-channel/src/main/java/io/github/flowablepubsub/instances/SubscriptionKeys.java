@@ -1,5 +1,8 @@
 package io.github.flowablepubsub.instances;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
@@ -11,6 +14,7 @@ import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.store.InstanceMapper;
 import io.github.flowablepubsub.store.InstanceMapper.VariableText;
 import io.github.flowablepubsub.store.InstanceMapper.WaitRow;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,6 +50,7 @@ public final class SubscriptionKeys {
 
     private static final Pattern EXPRESSION = Pattern.compile("[$#]\\{([^}]*)}");
     private static final Pattern IDENTIFIER = Pattern.compile("[\\p{L}_][\\p{L}\\p{N}_]*");
+    private static final JsonFactory JSON = new JsonFactory();
 
     private final InstanceMapper mapper;
     private final Function<WaitRow, Expectation> expectations;
@@ -197,19 +202,26 @@ public final class SubscriptionKeys {
                 if (names.size() > 1) {
                     // An element of a JSON array, as in "parcel.asText()", is stored with its quotes.
                     values.add(CharMatcher.is('"').trimFrom(variable.text()));
-                    names.forEach(field -> values.addAll(jsonFields(variable.text(), field)));
+                    values.addAll(jsonFields(variable.text(), names));
                 }
             }
         }
         return values;
     }
 
-    private static List<String> jsonFields(String json, String name) {
-        return Pattern.compile("\"" + name + "\":(?:\"([^\"]*)\"|([-\\w.]+))")
-                .matcher(json)
-                .results()
-                .map(field -> field.group(field.group(1) == null ? 2 : 1))
-                .toList();
+    /** Returns the values of the fields with these names, at any depth, as far as the text is JSON. */
+    private static List<String> jsonFields(String text, List<String> names) {
+        List<String> values = new ArrayList<>();
+        try (JsonParser json = JSON.createParser(text)) {
+            for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+                if (token.isScalarValue() && json.currentName() != null && names.contains(json.currentName())) {
+                    values.add(json.getText());
+                }
+            }
+            return values;
+        } catch (IOException notJson) {
+            return values;
+        }
     }
 
     public static List<String> identifiers(String expression) {
