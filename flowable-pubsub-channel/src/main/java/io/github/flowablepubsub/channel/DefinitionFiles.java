@@ -5,9 +5,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Strings;
+import com.google.common.base.Utf8;
 import com.google.common.collect.Streams;
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.reading.ByteOrderMark;
 import io.github.flowablepubsub.reading.JsonFiles;
 import io.github.flowablepubsub.support.Causes;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +62,7 @@ public final class DefinitionFiles {
                 if (files != null) {
                     files.values().forEach(file -> convert(file, registry));
                 }
-                return super.deploy(builder);
+                return commandExecutor.execute(new Windows1252Duplicates(builder, DefinitionFiles::isDefinition));
             }
         });
     }
@@ -88,27 +88,37 @@ public final class DefinitionFiles {
     }
 
     private static void convert(EventResourceEntity file, EventRegistryEngineConfiguration registry) {
-        String name = file.getName();
-        if (name.endsWith(".channel") || name.endsWith(".event")) {
-            // Flowable reads these files with its xmlEncoding, which an application may have changed.
-            boolean utf8 = String.valueOf(registry.getXmlEncoding()).matches("(?i)utf-?8");
-            file.setBytes(utf8 ? JsonFiles.asUtf8(name, file.getBytes()) : ByteOrderMark.strip(file.getBytes()));
+        if (isDefinition(file) && (readsUtf8(registry) || Utf8.isWellFormed(file.getBytes()))) {
+            JsonFiles.text(file.getBytes()).ifPresent(text -> file.setBytes(text.getBytes(StandardCharsets.UTF_8)));
         }
+    }
+
+    private static boolean isDefinition(EventResourceEntity file) {
+        return file.getName().endsWith(".channel") || file.getName().endsWith(".event");
+    }
+
+    /** Flowable reads these files with its xmlEncoding, which an application may have changed. */
+    private static boolean readsUtf8(EventRegistryEngineConfiguration registry) {
+        return String.valueOf(registry.getXmlEncoding()).matches("(?i)utf-?8");
     }
 
     static void prepare(EventResourceEntity file) {
+        if (!isDefinition(file)) {
+            return;
+        }
         EventRegistryEngineConfiguration registry = CommandContextUtil.getEventRegistryConfiguration();
         convert(file, registry);
-        String name = file.getName();
-        if (name.endsWith(".event")) {
-            checkEvent("Event file " + name, text(file), registry.getEventJsonConverter());
-        } else if (name.endsWith(".channel")) {
-            checkChannel("Channel file " + name, text(file), registry.getChannelJsonConverter());
+        boolean event = file.getName().endsWith(".event");
+        String name = (event ? "Event file " : "Channel file ") + file.getName();
+        if (readsUtf8(registry) && !Utf8.isWellFormed(file.getBytes())) {
+            throw new FlowableIllegalArgumentException(name + " " + JsonFiles.NOT_UTF8);
         }
-    }
-
-    private static String text(EventResourceEntity file) {
-        return new String(file.getBytes(), StandardCharsets.UTF_8);
+        String text = new String(file.getBytes(), StandardCharsets.UTF_8);
+        if (event) {
+            checkEvent(name, text, registry.getEventJsonConverter());
+        } else {
+            checkChannel(name, text, registry.getChannelJsonConverter());
+        }
     }
 
     private static void checkEvent(String file, String text, EventJsonConverter flowable) {

@@ -7,7 +7,6 @@ import com.google.common.io.ByteSource;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.avro.Schema;
@@ -36,10 +35,7 @@ final class AvroSchema extends TopicSchema {
     }
 
     private static String text(byte[] file) {
-        if (JsonFiles.isUtf16(file)) {
-            throw new IllegalArgumentException("Not an Avro schema in UTF-8; save it as UTF-8");
-        }
-        return new String(file, StandardCharsets.UTF_8);
+        return JsonFiles.text(file).orElseThrow(() -> new IllegalArgumentException("The file " + JsonFiles.NOT_UTF8));
     }
 
     /**
@@ -99,12 +95,12 @@ final class AvroSchema extends TopicSchema {
     }
 
     @Override
-    TreeSource json(JsonSource body, Limits limits) {
+    TreeSource json(byte[] body, Limits limits) {
         // Apply the limits for in-memory trees, because the Avro library buffers fields that are out of order.
-        body.checkAsTree(limits, 1);
+        JsonSource.of(body, JsonSyntax.STANDARD).checkAsTree(limits, 1);
 
         json(ByteSource.wrap(withPlainFractions(body))).accept(new TreeVisitor(limits));
-        return json(body.text().asByteSource(StandardCharsets.UTF_8));
+        return json(ByteSource.wrap(body));
     }
 
     /**
@@ -112,10 +108,10 @@ final class AvroSchema extends TopicSchema {
      * float, so 1.00000001 would silently become 1. The copy replaces each decimal, except small whole numbers such as
      * 1.0, with 0.5, which Avro rejects for int and long fields.
      */
-    private static byte[] withPlainFractions(JsonSource body) {
+    private static byte[] withPlainFractions(byte[] body) {
         ByteArrayOutputStream copy = new ByteArrayOutputStream();
-        try (JsonParser in = body.syntax().createParser(body.text().openStream());
-                JsonGenerator out = body.syntax().createGenerator(copy)) {
+        try (JsonParser in = JsonSyntax.STANDARD.createParser(body);
+                JsonGenerator out = JsonSyntax.STANDARD.createGenerator(copy)) {
             while (in.nextToken() != null) {
                 if (in.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
                         && !SMALL_WHOLE_NUMBER.matcher(in.getText()).matches()) {

@@ -23,8 +23,7 @@ public interface Decoder {
 
     /** Returns an XML decoder that refuses document type declarations. */
     static Decoder xml() {
-        return (body, attributes, limits) ->
-                new XmlBody(new XmlParser(Compression.inflateText(body, limits), attributes, limits));
+        return (body, attributes, limits) -> new XmlBody(new XmlParser(Compression.inflateText(body, limits), limits));
     }
 
     /** Returns a decoder that leaves the body unparsed, as text or bytes. */

@@ -3,7 +3,6 @@ package io.github.flowablepubsub.reading;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.google.common.base.Utf8;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
@@ -113,7 +112,7 @@ final class JsonBody extends TreeBody {
         try {
             byte[] json = Base64.getDecoder().decode(base64);
             if (json.length > 0
-                    && !(Utf8.isWellFormed(json) && JsonSource.of(json, syntax).isValid(new TreeVisitor(limits())))) {
+                    && !(JsonSource.isUtf8(json) && JsonSource.of(json, syntax).isValid(new TreeVisitor(limits())))) {
                 // Malformed JSON that starts like an object is not opaque data: it may have the fields that a filter
                 // tests.
                 opaqueData = !new String(json, UTF_8).stripLeading().startsWith("{");

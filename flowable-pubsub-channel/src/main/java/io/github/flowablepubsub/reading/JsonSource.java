@@ -7,34 +7,33 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.google.common.base.Utf8;
-import com.google.common.io.ByteSource;
-import com.google.common.io.CharSource;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Streams JSON text. Numbers keep their digits, because they are never converted here. */
-record JsonSource(CharSource text, JsonFactory syntax) implements TreeSource {
+record JsonSource(Parsers parsers) implements TreeSource {
 
-    /** The body size up to which copying to a string is cheaper than a streaming charset decoder with its buffer. */
-    private static final int SMALL_BODY = 8192;
+    /** Opens a new parser for each pass over the text. */
+    interface Parsers {
+        JsonParser open() throws IOException;
+    }
 
     static JsonSource of(String text) {
-        return new JsonSource(CharSource.wrap(text), JsonSyntax.STANDARD);
+        return new JsonSource(() -> JsonSyntax.STANDARD.createParser(text));
     }
 
     static JsonSource of(byte[] body, JsonFactory syntax) {
-        if (!Utf8.isWellFormed(body)) {
+        if (!isUtf8(body)) {
             throw new UnreadableException(
                     "The body is not valid UTF-8 text, which JSON must be; fix the publisher's encoding, or set deserializerType");
         }
-        int start = ByteOrderMark.length(body);
-        int length = body.length - start;
-        if (length <= SMALL_BODY) {
-            return new JsonSource(CharSource.wrap(new String(body, start, length, StandardCharsets.UTF_8)), syntax);
-        }
-        return new JsonSource(ByteSource.wrap(body).slice(start, length).asCharSource(StandardCharsets.UTF_8), syntax);
+        return new JsonSource(() -> syntax.createParser(body));
+    }
+
+    /** Jackson does not refuse malformed UTF-8, and takes a NUL in the first two bytes for UTF-16 or UTF-32. */
+    static boolean isUtf8(byte[] body) {
+        return Utf8.isWellFormed(body) && (body.length < 2 || (body[0] != 0 && body[1] != 0));
     }
 
     /**
@@ -55,7 +54,7 @@ record JsonSource(CharSource text, JsonFactory syntax) implements TreeSource {
 
     /** Streams this JSON to the visitor, as the value of an object member with the given name. */
     void accept(@Nullable String name, TreeVisitor visitor) {
-        try (JsonParser parser = syntax.createParser(text.openStream())) {
+        try (JsonParser parser = parsers.open()) {
             if (parser.nextToken() == null) { // a message may have attributes and no body
                 visitor.begin(name, Kind.OBJECT);
                 visitor.end();
@@ -72,7 +71,7 @@ record JsonSource(CharSource text, JsonFactory syntax) implements TreeSource {
 
     /** Streams the text, and returns whether it is exactly one JSON value. */
     boolean isValid(TreeVisitor visitor) {
-        try (JsonParser parser = syntax.createParser(text.openStream())) {
+        try (JsonParser parser = parsers.open()) {
             if (parser.nextToken() == null) {
                 return false;
             }

@@ -54,10 +54,13 @@ final class JsonSyntax {
     /**
      * Returns a parser builder without Jackson's depth and string limits. Depth is left to {@link Limits}, whose error
      * names the option.
+     *
+     * <p>Without canonical names, Jackson decodes bytes with a {@code Reader}, which {@link JsonFiles} uses. Its other
+     * parser counts columns in bytes, and in 2.21.0 refuses a name with an escaped emoji.
      */
     private static JsonFactoryBuilder builder() {
         return new JsonFactoryBuilder()
-                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                 .streamReadConstraints(StreamReadConstraints.defaults()
                         .rebuild()
                         .maxNestingDepth(Integer.MAX_VALUE)

@@ -14,8 +14,11 @@ import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.JsonFormat.TypeRegistry;
 import io.github.flowablepubsub.reading.ProtobufFields.Form;
 import io.github.flowablepubsub.support.Causes;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.Reader;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -38,9 +41,10 @@ record ProtobufJson(TypeRegistry types, Map<FieldDescriptor, String> unknownBesi
     private static final Pattern HUGE_EXPONENT = Pattern.compile("[eE][+-]?\\p{Nd}{5}");
     private static final Pattern ENUM_NUMBER = Pattern.compile("-?[0-9]{1,10}");
 
-    Message parse(JsonSource body, Descriptor type, Limits limits) {
-        body.checkAsTree(limits, 3); // the library holds a Gson tree, builders and the message at once
-        try (Reader text = body.text().openStream()) {
+    Message parse(byte[] body, Descriptor type, Limits limits) {
+        // The library holds a Gson tree, builders and the message at once.
+        JsonSource.of(body, JsonSyntax.STANDARD).checkAsTree(limits, 3);
+        try (Reader text = new InputStreamReader(new ByteArrayInputStream(body), StandardCharsets.UTF_8)) {
             String known = message(JsonParser.parseReader(text), type).toString();
             DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
             JsonFormat.parser().usingTypeRegistry(types).merge(known, message);

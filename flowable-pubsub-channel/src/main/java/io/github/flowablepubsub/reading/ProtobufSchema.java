@@ -164,7 +164,7 @@ final class ProtobufSchema extends TopicSchema {
     }
 
     @Override
-    TreeSource json(JsonSource body, Limits limits) {
+    TreeSource json(byte[] body, Limits limits) {
         ProtobufJson json = new ProtobufJson(writer.types(), new HashMap<>());
         return source(() -> json.parse(body, writer.type(), limits), json.unknownBeside(), limits);
     }

@@ -69,9 +69,7 @@ public record SchemaDecoder(
         if (encoding.equalsIgnoreCase("binary")) {
             return new TreeBody(writer.binary(data, limits), limits);
         } else if (encoding.equalsIgnoreCase("json")) {
-            JsonSource json = JsonSource.of(data, JsonSyntax.STANDARD);
-
-            return new TreeBody(writer.json(json, limits), limits);
+            return new TreeBody(writer.json(data, limits), limits);
         }
         throw new UnreadableException(
                 "Attribute " + ENCODING + " is neither BINARY nor JSON; check the topic's schema settings");

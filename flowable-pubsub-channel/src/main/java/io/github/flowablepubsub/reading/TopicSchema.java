@@ -24,7 +24,7 @@ public abstract class TopicSchema {
     /** Loads an Avro schema from an {@code .avsc} file. */
     public static TopicSchema avro(String resource) {
         requireAvro();
-        return parse(resource, file -> AvroSchema.parse(JsonFiles.asUtf8(resource, file)));
+        return parse(resource, AvroSchema::parse);
     }
 
     /** Loads an Avro schema from a class that Avro has generated. */
@@ -45,7 +45,7 @@ public abstract class TopicSchema {
 
     /** Loads another revision of this schema, for messages that were written with that revision. */
     public final TopicSchema revision(String resource) {
-        return parse(resource, file -> revision(this instanceof AvroSchema ? JsonFiles.asUtf8(resource, file) : file));
+        return parse(resource, this::revision);
     }
 
     abstract TopicSchema revision(byte[] definition);
@@ -72,7 +72,7 @@ public abstract class TopicSchema {
 
     abstract TreeSource binary(byte[] body, Limits limits);
 
-    abstract TreeSource json(JsonSource body, Limits limits);
+    abstract TreeSource json(byte[] body, Limits limits);
 
     static UnreadableException mismatch(String format, Exception cause) {
         if (cause instanceof UnreadableException unreadable) {

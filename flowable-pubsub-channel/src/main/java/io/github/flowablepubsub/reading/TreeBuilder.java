@@ -31,6 +31,9 @@ final class TreeBuilder extends TreeVisitor {
     /** Value nodes to reuse. They are immutable, and large bodies repeat values such as units and prices. */
     private final Map<Scalar, Object> shared = new HashMap<>();
 
+    /** Member names to reuse, because the parser makes a new string for each occurrence. */
+    private final Map<String, String> sharedNames = new HashMap<>();
+
     private TreeBuilder(Set<Long> firstTokens) {
         super(Limits.NONE);
         this.starts = new PriorityQueue<>(firstTokens);
@@ -73,7 +76,7 @@ final class TreeBuilder extends TreeVisitor {
             if (open.isEmpty()) {
                 trees.put(tokens(), node);
             } else {
-                FlowableJson.add(open.element(), name, node);
+                FlowableJson.add(open.element(), share(name), node);
             }
             open.push(node);
         }
@@ -95,6 +98,13 @@ final class TreeBuilder extends TreeVisitor {
         }
         Object node = shared.computeIfAbsent(
                 new Scalar(kind, text.get()), value -> FlowableJson.scalar(value.kind(), value.text()));
-        building.forEach(open -> FlowableJson.add(open.element(), name, node));
+        building.forEach(open -> FlowableJson.add(open.element(), share(name), node));
+    }
+
+    private @Nullable String share(@Nullable String name) {
+        if (sharedNames.size() == MAX_SHARED_VALUES) {
+            sharedNames.clear();
+        }
+        return name == null ? null : sharedNames.computeIfAbsent(name, first -> first);
     }
 }

@@ -1,10 +1,10 @@
 package io.github.flowablepubsub.reading;
 
+import com.google.common.base.Ascii;
+import com.google.common.base.Utf8;
+import com.google.common.primitives.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,10 +52,11 @@ final class XmlParser {
     private long names;
     private @Nullable Document withoutPrefixes;
 
-    XmlParser(byte[] body, Map<String, String> attributes, Limits limits) {
+    XmlParser(byte[] body, Limits limits) {
         this.body = body;
         this.limits = limits;
-        this.utf8 = XmlEncoding.isUtf8DespiteDeclaration(body, attributes);
+        // XML has no NUL or ESC. These bytes belong to UTF-16 or ISO-2022, which can also be well-formed UTF-8.
+        this.utf8 = Utf8.isWellFormed(body) && !Bytes.contains(body, Ascii.NUL) && !Bytes.contains(body, Ascii.ESC);
     }
 
     Limits limits() {
@@ -158,11 +159,12 @@ final class XmlParser {
     }
 
     private InputSource input() {
-        int start = ByteOrderMark.length(body);
-        InputStream bytes = new ByteArrayInputStream(body, start, body.length - start);
-        return utf8
-                ? new InputSource(new InputStreamReader(bytes, StandardCharsets.UTF_8.newDecoder()))
-                : new InputSource(bytes);
+        InputSource input = new InputSource(new ByteArrayInputStream(body));
+        if (utf8) {
+            // Overrides the declaration, because publishers encode a string that still has its old one.
+            input.setEncoding("UTF-8");
+        }
+        return input;
     }
 
     private static UnreadableException malformed(Exception e) {

@@ -1,11 +1,19 @@
 package io.github.flowablepubsub.channel;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.primitives.Bytes;
 import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.Charset;
 import java.util.Map;
+import org.flowable.eventregistry.api.EventDeploymentBuilder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +29,47 @@ class DefinitionFilesTest {
             assertThat(deploy(lab, "orders-sub")).isEqualTo(first);
             assertThat(deploy(lab, "other-sub")).isNotEqualTo(first);
         }
+    }
+
+    /** Earlier releases stored such a file as UTF-8, and kept the parts that already were UTF-8. */
+    @Test
+    void aFileInTwoEncodingsIsAcceptedOnlyAsTheDuplicateOfAStoredDeployment() {
+        String first = "{\"key\": \"größe\", ";
+        String second = "\"name\": \"€\"}";
+        byte[] mixed =
+                Bytes.concat(("\uFEFF" + first).getBytes(UTF_8), second.getBytes(Charset.forName("windows-1252")));
+        try (Lab lab = Lab.start(TestDatabase.H2.create(), Map.of(), settings -> settings.setAutoStart(false));
+                LogLines log = new LogLines()) {
+            String stored =
+                    deployment(lab, (first + second).getBytes(UTF_8)).deploy().getId();
+
+            assertThat(deployment(lab, mixed).deploy().getId()).isEqualTo(stored);
+            assertThat(log.all().toString()).contains("size.event is not valid UTF-8");
+            assertThatThrownBy(() -> deployment(lab, mixed)
+                            .addString("new.event", Models.EVENT)
+                            .deploy())
+                    .hasMessage("Event file size.event is not valid UTF-8; save it as UTF-8");
+        }
+    }
+
+    @Test
+    void aFileInTheEncodingThatTheAppHasSetForTheRegistryIsDeployed() {
+        try (Lab lab = Lab.start(TestDatabase.H2.create(), Map.of(), settings -> settings.setAutoStart(false))) {
+            lab.node.registry().setXmlEncoding("ISO-8859-1");
+
+            deployment(lab, "{\"key\": \"größe\"}".getBytes(ISO_8859_1)).deploy();
+
+            assertThat(lab.node.events().getEventModelByKey("größe").getKey()).isEqualTo("größe");
+        }
+    }
+
+    private static EventDeploymentBuilder deployment(Lab lab, byte[] event) {
+        return lab.node
+                .events()
+                .createDeployment()
+                .name("app")
+                .enableDuplicateFiltering()
+                .addInputStream("size.event", new ByteArrayInputStream(event));
     }
 
     private static String deploy(Lab lab, String subscription) {

@@ -2,6 +2,10 @@ package io.github.flowablepubsub.reading;
 
 import static io.github.flowablepubsub.reading.ReaderLab.gzip;
 import static io.github.flowablepubsub.reading.ReaderLab.zlib;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -263,24 +267,65 @@ class BodiesTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            ISO-8859-1 | UTF-8 | `` | Köln | {a=Köln}
-            windows-1252 | UTF-8 | `` | Łódź | {a=Łódź}
-            ISO-8859-1 | UTF-8 | `` | 5 € | {a=5 €}
-            ISO-8859-1 | ISO-8859-1 | `` | Köln | {a=Köln}
-            ISO-8859-1 | ISO-8859-1 | text/xml; charset=utf-8 | Köln | {a=Köln}
-            ISO-8859-1 | ISO-8859-1 | `` | CAFÉ® | also valid UTF-8
-            ISO-8859-1 | ISO-8859-1 | text/xml; charset=ISO-8859-1 | CAFÉ® | {a=CAFÉ®}
-            Shift_JIS | UTF-8 | text/xml;charset="UTF-8" | 東京 | {a=東京}
-            Shift_JIS | Shift_JIS | `` | 東京 | {a=東京}
+            ISO-8859-1 | UTF-8 | `` | Köln
+            ISO-8859-1 | UTF-8 | \uFEFF | Köln
+            ISO-8859-1 | UTF-8 | `` | Dvořak
+            windows-1252 | UTF-8 | `` | Łódź
+            ISO-8859-1 | UTF-8 | `` | 5 €
+            Shift_JIS | UTF-8 | `` | 東京
+            utf-16 | UTF-8 | \uFEFF | Köln
+            UTF-8 | UTF-8 | \uFEFF | Köln
+            ISO-8859-1 | ISO-8859-1 | `` | Köln
+            windows-1252 | windows-1252 | `` | 5 €
+            Shift_JIS | Shift_JIS | `` | 東京
+            ISO-2022-JP | ISO-2022-JP | `` | 東京
+            UTF-16 | UTF-16LE | \uFEFF | Köln
+            UTF-16 | UTF-16BE | \uFEFF | Köln
+            UTF-16 | UTF-16LE | `` | Bonn
+            UTF-16 | UTF-16BE | `` | Bonn
             """)
-    void theCharsetOfAnXmlBodyIsChosenFromItsDeclarationContentTypeAndBytes(
-            String declared, Charset actual, String contentType, String text, String expected) {
-        String body = "<?xml version='1.0' encoding='" + declared + "'?><o><a>" + text + "</a></o>";
+    void anXmlBodyIsReadAsUtf8IfItIsValidUtf8AndOtherwiseAsDeclared(
+            String declared, Charset actual, String mark, String text) {
+        String body = mark + "<?xml version='1.0' encoding='" + declared + "'?>\r\n<o><a>" + text + "</a></o>\r\n";
 
-        assertThat(lab.channel("a:string", XML)
-                        .read(body.getBytes(actual), Map.of("Content-Type", contentType))
-                        .text())
-                .contains(expected);
+        for (String fields : List.of("a:string", "all::full a:string")) {
+            assertThat(lab.channel(fields, XML).read(body.getBytes(actual)).values())
+                    .containsEntry("a", text);
+        }
+    }
+
+    @Test
+    void aJsonBodyMayHaveAByteOrderMarkAndWindowsLineEnds() {
+        var channel = lab.channel("größe:string", "");
+
+        for (String text : List.of("€", "€".repeat(10_000))) {
+            assertThat(channel.read("\uFEFF{\r\n'größe': '" + text + "'\r\n}\r\n")
+                            .values())
+                    .containsEntry("größe", text);
+        }
+    }
+
+    /** Python writes such names by default. The UTF-8 parser of Jackson 2.21.0 refuses them. */
+    @Test
+    void aJsonNameMayHaveAnEscapedSurrogatePair() {
+        assertThat(lab.channel("a:string", "")
+                        .read("{'\\ud83d\\ude00': 1, 'a': 'x'}")
+                        .values())
+                .containsEntry("a", "x");
+    }
+
+    @Test
+    void aJsonBodyThatIsNotUtf8IsParkedWithThatCause() {
+        var channel = lab.channel("a:string", "");
+        String body = "{\"a\": \"%s\"}";
+
+        assertThat(List.of(
+                        body.formatted("Köln").getBytes(ISO_8859_1),
+                        body.formatted("\u00C0\u00B1").getBytes(ISO_8859_1), // an overlong form of 1
+                        body.formatted("Bonn").getBytes(UTF_16),
+                        body.formatted("Bonn").getBytes(UTF_16BE),
+                        body.formatted("Bonn").getBytes(UTF_16LE)))
+                .allSatisfy(bytes -> assertThat(channel.read(bytes).problem()).contains("not valid UTF-8"));
     }
 
     /** JDK 24 lowered the XML parser's default limits to 100,000 escaped characters and 200 attributes per element. */

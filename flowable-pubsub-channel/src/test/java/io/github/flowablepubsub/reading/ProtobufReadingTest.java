@@ -64,6 +64,14 @@ class ProtobufReadingTest {
                 .toList();
     }
 
+    @Test
+    void aBodyInJsonEncodingMayHaveAByteOrderMark() {
+        FileDescriptor file = proto("proto3", "Order: string id 1");
+
+        assertThat(read(channel("id:string", file), file, "JSON", "\uFEFF{'id': 'Köln'}\r\n"))
+                .isEqualTo("{id=Köln}");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"BINARY", "JSON"})
     void anUnknownEnumValueParksTheMessageOnlyIfItsFieldIsUsed(String encoding) {

@@ -80,6 +80,19 @@ class ReadingCostTest {
                 .containsExactly("{\"b\":[1]}", "[1,[]]", "[1]");
     }
 
+    /** The estimate of a tree's heap does not count the names. */
+    @Test
+    void theObjectsOfATreeShareTheirNames() throws ReflectiveOperationException {
+        Object[] names = new Object[2];
+        int i = 0;
+        for (Object item : (Iterable<?>) FlowableJson.parse("[{\"sku\": 1}, {\"sku\": []}]")) {
+            Set<?> members = (Set<?>) item.getClass().getMethod("properties").invoke(item); // Jackson 2 or 3
+            names[i++] = ((Map.Entry<?, ?>) members.iterator().next()).getKey();
+        }
+
+        assertThat(names[1]).isEqualTo("sku").isSameAs(names[0]);
+    }
+
     private static int comparisonsForAbsentFields(int members) {
         AtomicInteger reads = new AtomicInteger();
         FieldSearch search = new FieldSearch(List.of("x"), Set.of());

@@ -1,24 +1,30 @@
 package io.github.flowablepubsub.reading;
 
 import static io.github.flowablepubsub.reading.ReaderLab.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import com.google.common.primitives.Bytes;
 import io.github.flowablepubsub.lab.LogLines;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.flowable.eventregistry.model.EventPayload;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that each deployed file is read correctly, or is refused with an error that names the file and the cause. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -30,12 +36,13 @@ class SavedFilesTest {
         lab.close();
     }
 
-    private void deploy(String name, byte[] content) {
-        lab.registry
+    private String deploy(String name, byte[] content) {
+        return lab.registry
                 .getEventRepositoryService()
                 .createDeployment()
                 .addInputStream(name, new ByteArrayInputStream(content))
-                .deploy();
+                .deploy()
+                .getId();
     }
 
     @ParameterizedTest
@@ -46,7 +53,9 @@ class SavedFilesTest {
                     """
             a.event | UTF-8 | `` | is empty
             a.event | UTF-8 | [{'key': 'a'}] | has no key
-            a.event | UTF-16 | {'key': 'a'} | save it as UTF-8
+            a.event | windows-1252 | {'key': 'größe'} | is not valid UTF-8; save it as UTF-8
+            a.event | Shift_JIS | {'key': '東京'} | is not valid UTF-8; save it as UTF-8
+            a.channel | windows-1250 | {'key': 'Łódź'} | is not valid UTF-8; save it as UTF-8
             a.channel | UTF-8 | ` ` | is empty
             a.channel | UTF-8 | {'key': 'a', 'ty | not valid JSON
             a.channel | UTF-8 | {'channelType': 'outbound', 'type': 'pubsub', 'topic': 't'} | without key
@@ -61,26 +70,48 @@ class SavedFilesTest {
                 .hasStackTraceContaining(cause);
     }
 
+    /** The encodings that editors and PowerShell offer, with and without a byte-order mark. */
+    static Stream<Arguments> unicode() {
+        return Stream.of("UTF-8", "UTF-16LE", "UTF-16BE")
+                .flatMap(encoding -> Stream.of(arguments(encoding, ""), arguments(encoding, "\uFEFF")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("unicode")
+    void eventAndChannelFilesInUnicodeAreStoredAsPlainUtf8(Charset encoding, String mark) throws IOException {
+        String event = json("{\r\n\t'key': 'größe',\r\n\t'payload': [{'name': '€😀'}]\r\n}\r\n");
+        String channel =
+                json("{'key': 'größe',\r\n'channelType': 'outbound', 'type': 'pubsub', 'topic': 'orders'}\r\n");
+
+        assertThat(stored("a.event", (mark + event).getBytes(encoding))).isEqualTo(event);
+        assertThat(stored("a.channel", (mark + channel).getBytes(encoding))).isEqualTo(channel);
+        assertThat(storedFields("größe")).containsExactly("€😀");
+    }
+
+    private String stored(String name, byte[] content) throws IOException {
+        try (InputStream file =
+                lab.registry.getEventRepositoryService().getResourceAsStream(deploy(name, content), name)) {
+            return new String(file.readAllBytes(), UTF_8);
+        }
+    }
+
+    private List<String> storedFields(String event) {
+        lab.registry.getEventDefinitionCache().clear();
+        return lab.registry.getEventRepositoryService().getEventModelByKey(event).getPayload().stream()
+                .map(EventPayload::getName)
+                .toList();
+    }
+
     @Test
-    void anEventFileWithInvalidUtf8AndANamelessFieldDeploysWithWarnings() {
+    void anEventFileWithANamelessFieldDeploysWithAWarning() {
         try (LogLines log = new LogLines()) {
             deploy(
-                    "mixed.event",
-                    Bytes.concat(
-                            json("{'key': 'mixed', 'payload': [{'name': 'größe'}, {}, ")
-                                    .getBytes(StandardCharsets.UTF_8),
-                            json("{'name': '€'}]}").getBytes(Charset.forName("windows-1252"))));
+                    "b.event",
+                    json("{'key': 'b', 'payload': [{'name': 'id'}, {}]}").getBytes(UTF_8));
 
-            assertThat(log.all().toString())
-                    .contains("mixed.event is not valid UTF-8", "mixed.event has a field without a name");
+            assertThat(log.all().toString()).contains("b.event has a field without a name");
         }
-        lab.registry.getEventDefinitionCache().clear();
-        assertThat(lab.registry
-                        .getEventRepositoryService()
-                        .getEventModelByKey("mixed")
-                        .getPayload())
-                .extracting(EventPayload::getName)
-                .containsExactly("größe", "€");
+        assertThat(storedFields("b")).containsExactly("id");
     }
 
     @ParameterizedTest
@@ -90,7 +121,7 @@ class SavedFilesTest {
             textBlock =
                     """
             avro | UTF-8 | `` | is empty
-            avro | UTF-16 | 'string' | save it as UTF-8
+            avro | windows-1252 | {'type': 'string', 'doc': 'größe'} | is not valid UTF-8; save it as UTF-8
             avro | UTF-8 | {'type': 'record'} | No name
             protobuf | UTF-8 | `` | is empty
             protobuf | UTF-8 | syntax = 'proto3'; | protoc
@@ -104,12 +135,19 @@ class SavedFilesTest {
                 .hasStackTraceContaining(cause);
     }
 
-    @Test
-    void anAvroSchemaMayBeInWindows1252(@TempDir Path folder) throws IOException {
+    @ParameterizedTest
+    @MethodSource("unicode")
+    void anAvroSchemaInUnicodeIsRead(Charset encoding, String mark, @TempDir Path folder) throws IOException {
         String schema = "{'type': 'record', 'name': 'O', 'fields': [{'name': 'größe', 'type': 'int'}]}";
-        Path file = Files.writeString(folder.resolve("order.avsc"), json(schema), Charset.forName("windows-1252"));
+        Path file = Files.writeString(folder.resolve("order.avsc"), mark + json(schema), encoding);
 
-        assertThat(channel("avro", file).read("\2").text()).isEqualTo("{größe=1}");
+        ReaderLab.Channel channel = channel("avro", file);
+
+        assertThat(channel.read("\2").text()).isEqualTo("{größe=1}");
+        byte[] body = json(mark + "{'größe': 1}\r\n").getBytes(UTF_8);
+        assertThat(channel.read(body, Map.of("googclient_schemaencoding", "JSON"))
+                        .text())
+                .isEqualTo("{größe=1}");
     }
 
     private ReaderLab.Channel channel(String format, Path schema) {
