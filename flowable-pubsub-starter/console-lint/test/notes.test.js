@@ -190,7 +190,7 @@ test("a dropped step stands between its instance's start and end, even if a deli
   const kinds = (droppedSteps) => withDroppedSteps({ entries, droppedSteps }).map(({ kind }) => kind);
 
   assert.deepEqual(kinds([{ at: at(11) }]), ["DELIVERED", "STARTED", "DROPPED", "ENDED", "ACTION"]);
-  assert.deepEqual(kinds(undefined), ["DELIVERED", "STARTED", "ENDED", "ACTION"]);
+  assert.deepEqual(kinds([]), ["DELIVERED", "STARTED", "ENDED", "ACTION"]);
 });
 
 test("the advice on a dropped step yields to that on a restarted order, because both would do the work", () => {

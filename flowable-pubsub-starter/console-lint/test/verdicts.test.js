@@ -37,7 +37,7 @@ const CASES = {
   strandedInstance: {
     given: { withoutToken: ["i1"], waiting: [] },
     headline: "Order has no token left in its process or in a sub-process, so it is stuck.",
-    unless: { withoutToken: undefined },
+    unless: { withoutToken: [] },
   },
   missedMessage: {
     given: {

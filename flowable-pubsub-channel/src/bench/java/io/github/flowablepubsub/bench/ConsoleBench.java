@@ -209,14 +209,16 @@ final class ConsoleBench {
                 null,
                 null,
                 Duration.ofDays(1),
-                null);
+                null,
+                null,
+                false);
         measure("messages", () -> messages(InboxFilter.UNFINISHED));
         measure("messages, filtered", () -> messages(narrow));
         measure(
                 "messages, confirmation of a bulk operation",
                 () -> inbox.select(InboxFilter.UNFINISHED, true).ids().size());
-        InboxFilter none =
-                new InboxFilter(List.of(MessageState.DONE), null, null, null, "unknown", null, null, null, null);
+        InboxFilter none = new InboxFilter(
+                List.of(MessageState.DONE), null, null, null, "unknown", null, null, null, null, null, false);
         measure(
                 "delivered messages, filter without a match",
                 () -> inbox.findNewest(none, Long.MAX_VALUE, PAGE).messages().size());

@@ -16,10 +16,4 @@ public record BodyLimits(
                 long maxTokens,
         @Property(value = "Tokens of a body that fields and beans may load into memory.", min = "1", max = "2147483647")
                 long maxTreeTokens,
-        @Property("Size of a gzip or zlib body when inflated.") ByteSize maxInflatedBytes) {
-
-    static BodyLimits defaults() {
-        return ChannelConfigReader.MAPPER.convertValue(
-                ChannelConfigReader.builtIn().at("/consumer/limits"), BodyLimits.class);
-    }
-}
+        @Property("Size of a gzip or zlib body when inflated.") ByteSize maxInflatedBytes) {}

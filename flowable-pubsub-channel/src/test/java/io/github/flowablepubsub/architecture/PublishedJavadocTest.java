@@ -25,9 +25,6 @@ class PublishedJavadocTest {
 
     private static final Pattern INCLUDE = Pattern.compile("<include>(.+\\.java)</include>");
 
-    /** A package-private superclass, whose methods are documented on the page of its API subclass. */
-    private static final String INHERITED = "**/engine/DeprecatedSettings.java";
-
     @Test
     void theReleaseProfileDocumentsExactlyTheApiTypes() throws IOException {
         List<String> included = INCLUDE.matcher(Files.readString(REPOSITORY.resolve("pom.xml")))
@@ -41,7 +38,7 @@ class PublishedJavadocTest {
     }
 
     private static List<String> apiSources() throws IOException {
-        List<String> sources = new ArrayList<>(List.of(INHERITED));
+        List<String> sources = new ArrayList<>();
         Matcher row = PACKAGE_ROW.matcher(Files.readString(REPOSITORY.resolve("docs/api.md")));
         while (row.find()) {
             String directory = row.group(1).replace('.', '/');

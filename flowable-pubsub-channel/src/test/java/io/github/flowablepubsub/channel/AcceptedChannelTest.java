@@ -17,6 +17,7 @@ import io.github.flowablepubsub.channel.ChannelPolicy.OnNoMatch;
 import io.github.flowablepubsub.channel.ChannelPolicy.ParkingPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.RetentionPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.RetryPolicy;
+import io.github.flowablepubsub.lab.Models;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -65,8 +66,10 @@ class AcceptedChannelTest {
         ChannelConfig channel = files.parse(FULL);
         assertThat(channel.subscription()).isEqualTo("projects/my-project/subscriptions/orders-sub");
         assertThat(channel.consumer())
-                .isEqualTo(new ConsumerSettings(4, 500, new ByteSize(20 * 1024 * 1024), Duration.ofMinutes(30)));
-        assertThat(channel.correlation()).isEqualTo(new BpmnMessageTarget("Order done", "order-process", "orderId"));
+                .isEqualTo(new ConsumerSettings(
+                        4, 500, new ByteSize(20 * 1024 * 1024), Duration.ofMinutes(30), 0, 0, Models.DEFAULT_LIMITS));
+        assertThat(channel.correlation())
+                .isEqualTo(new BpmnMessageTarget("Order done", Map.of(), "order-process", "orderId", false));
         assertThat(channel.messageIdOutputName()).isEqualTo("messageId");
         assertThat(channel.orderingKeyOutputName()).isNull();
         assertThat(channel.extension()).isEqualTo(Map.of("anything", List.of(1, Map.of("deep", true))));
@@ -151,7 +154,8 @@ class AcceptedChannelTest {
                         Map.of(),
                         null));
         assertThat(channel.consumer())
-                .isEqualTo(new ConsumerSettings(1, 1000, new ByteSize(100 * 1024 * 1024), Duration.ofHours(1)));
+                .isEqualTo(new ConsumerSettings(
+                        1, 1000, new ByteSize(100 * 1024 * 1024), Duration.ofHours(1), 0, 0, Models.DEFAULT_LIMITS));
         assertThat(files.deploy(minimal).getDeserializerType()).isEqualTo("json");
     }
 

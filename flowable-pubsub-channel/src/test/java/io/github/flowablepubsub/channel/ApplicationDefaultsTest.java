@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
+import io.github.flowablepubsub.lab.Models;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,8 @@ class ApplicationDefaultsTest {
         assertThat(channel.policy("late").retry().maxDelay()).as("built-in").isEqualTo(Duration.ofMinutes(5));
         assertThat(channel.policy("other").buffer().timeToLive()).isEqualTo(Duration.ofHours(3));
         assertThat(channel.consumer())
-                .isEqualTo(new ConsumerSettings(5, 1000, new ByteSize(1024 * 1024), Duration.ofHours(1)));
+                .isEqualTo(new ConsumerSettings(
+                        5, 1000, new ByteSize(1024 * 1024), Duration.ofHours(1), 0, 0, Models.DEFAULT_LIMITS));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
 import io.github.flowablepubsub.channel.ChannelPolicy.BufferPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.RetryPolicy;
+import io.github.flowablepubsub.lab.Models;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -73,7 +74,8 @@ class ChannelPlaceholderTest {
         ChannelConfig channel = files.parse(file);
         assertThat(channel.subscription()).isEqualTo("projects/p1/subscriptions/orders-sub");
         assertThat(channel.publishTimeOutputName()).isEqualTo("orders");
-        assertThat(channel.correlation()).isEqualTo(new BpmnMessageTarget("Order orders done", "orders", "sub"));
+        assertThat(channel.correlation())
+                .isEqualTo(new BpmnMessageTarget("Order orders done", Map.of(), "orders", "sub", false));
         assertThat(channel.policy().buffer())
                 .isEqualTo(new BufferPolicy(Duration.ofDays(2), "late", Duration.ofHours(1)));
         assertThat(channel.policy().retry())
@@ -81,7 +83,8 @@ class ChannelPlaceholderTest {
         assertThat(channel.policy().parking().deadLetterJob()).isFalse();
         assertThat(channel.policy("orderDone").buffer().timeToLive()).isEqualTo(Duration.ofHours(1));
         assertThat(channel.consumer())
-                .isEqualTo(new ConsumerSettings(3, 1000, new ByteSize(10 * 1024 * 1024), Duration.ofHours(1)));
+                .isEqualTo(new ConsumerSettings(
+                        3, 1000, new ByteSize(10 * 1024 * 1024), Duration.ofHours(1), 0, 0, Models.DEFAULT_LIMITS));
         assertThat(model.getKey()).isEqualTo("orders");
         assertThat(model.getName()).isEqualTo("Channel orders");
         assertThat(model.getDescription()).isEqualTo("none");

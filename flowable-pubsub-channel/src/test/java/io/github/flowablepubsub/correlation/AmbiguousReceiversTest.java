@@ -32,7 +32,9 @@ class AmbiguousReceiversTest {
                 instance == null ? null : "e-" + instance,
                 "wait",
                 instance == null ? null : businessKey,
-                Instant.EPOCH);
+                Instant.EPOCH,
+                null,
+                false);
     }
 
     @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that returned values and tasks are copies, which only {@code setVariable} and {@code saveTask} save. */
-abstract class CopiesContract extends InPlaceChangesContract {
+abstract class CopiesContract extends LookupFixture {
 
     private static final class Order implements Serializable {
         private static final long serialVersionUID = 1L;

@@ -69,14 +69,10 @@ class JpaVariablesTest {
     }
 
     /** Returns a factory method of {@link Delivery} by its name. */
-    @SuppressWarnings("deprecation")
     static BiFunction<String, Runnable, Delivery> method(String name) {
-        return switch (name) {
-            case "toInstance" -> Delivery::toInstance;
-            case "withoutInstance" -> (instance, action) -> Delivery.withoutInstance(action);
-            case "to" -> Delivery::to;
-            default -> (instance, action) -> Delivery.of(action);
-        };
+        return name.equals("toInstance")
+                ? Delivery::toInstance
+                : (instance, action) -> Delivery.withoutInstance(action);
     }
 
     /** The entity can't be flushed while the start runs, because its line item is not complete. */
@@ -125,7 +121,7 @@ class JpaVariablesTest {
         try (EntityManagerFactory jpa = entities(database.source());
                 Lab lab = start(jpa, "look-up", message -> Optional.of(delivery.get()))) {
             String order = startOrder(lab, 1);
-            for (String name : List.of("toInstance", "withoutInstance", "to", "of")) {
+            for (String name : List.of("toInstance", "withoutInstance")) {
                 delivery.set(method(name).apply(order, () -> addLineItemAroundAStart(runtime, order)));
                 long before = database.count("LineItem", "article = 'screws'");
 

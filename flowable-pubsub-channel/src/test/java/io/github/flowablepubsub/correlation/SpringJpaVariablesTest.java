@@ -131,7 +131,7 @@ class SpringJpaVariablesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"subscriber", "toInstance", "withoutInstance", "to", "of"})
+    @ValueSource(strings = {"subscriber", "toInstance", "withoutInstance"})
     void anEntityMayBeIncompleteDuringAnotherCall(String way) {
         long before = database.count("LineItem", "article = 'screws'");
 
@@ -141,7 +141,7 @@ class SpringJpaVariablesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"subscriber", "toInstance", "withoutInstance", "to", "of"})
+    @ValueSource(strings = {"subscriber", "toInstance", "withoutInstance"})
     void aVariableMayBeReadInAnInnerTransaction(String way) {
         TransactionTemplate inner = new TransactionTemplate(transactions);
         inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);

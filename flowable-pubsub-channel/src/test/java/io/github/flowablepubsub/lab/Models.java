@@ -1,9 +1,15 @@
 package io.github.flowablepubsub.lab;
 
+import io.github.flowablepubsub.channel.BodyLimits;
+import io.github.flowablepubsub.channel.ByteSize;
 import io.github.flowablepubsub.testdb.TestDatabase;
 
 /** Channel, event and process files for a small order process. */
 public final class Models {
+
+    /** The limits of a channel file that sets none. */
+    public static final BodyLimits DEFAULT_LIMITS =
+            new BodyLimits(500, 5_000_000, 2_500_000, new ByteSize(16 * 1024 * 1024));
 
     private Models() {}
 

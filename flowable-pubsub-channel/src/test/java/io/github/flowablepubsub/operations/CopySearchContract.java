@@ -125,7 +125,12 @@ public interface CopySearchContract {
 
         assertThat(copies(recognised, keyless))
                 .isEqualTo(new InboxSelection.Copies(
-                        List.of(conflict), List.of(beforeTheKey, elsewhere, synonym), List.of()));
+                        List.of(conflict),
+                        List.of(beforeTheKey, elsewhere, synonym),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        false));
         assertThat(List.of(recognised, beforeTheKey, elsewhere, synonym, keyless))
                 .filteredOn(row -> inbox().diagnose(row).orElseThrow().later() != null)
                 .as("those whose page offers a copy")

@@ -106,7 +106,17 @@ public interface InboxQueryContract {
             @Nullable Duration age,
             @Nullable String text) {
         return new InboxFilter(
-                InboxFilter.UNFINISHED.states(), channel.key(), tenant, null, event, null, message, age, text);
+                InboxFilter.UNFINISHED.states(),
+                channel.key(),
+                tenant,
+                null,
+                event,
+                null,
+                message,
+                age,
+                text,
+                null,
+                false);
     }
 
     @Test
@@ -201,7 +211,7 @@ public interface InboxQueryContract {
                 new InboxCount(null, MessageState.WAITING, null, 1L));
         assertThat(service().count(all)).isEqualTo(counts);
         assertThat(service().select(all, true))
-                .isEqualTo(new InboxSelection(List.of(waiting, second, first), counts, true));
+                .isEqualTo(new InboxSelection(List.of(waiting, second, first), counts, true, null));
         InboxFilter aged = filter(channel, "", "e", null, Duration.ofDays(1), null);
         assertThat(service().count(aged)).containsExactly(counts.get(0));
         assertThat(service().select(aged, false).ids()).containsExactly(first, second);

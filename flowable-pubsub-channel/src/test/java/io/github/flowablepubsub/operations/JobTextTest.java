@@ -63,6 +63,7 @@ class JobTextTest {
                 null,
                 error,
                 false,
+                null,
                 NOON);
         return new JobText(message, content, false, showPayload, "https://a/console");
     }

@@ -60,7 +60,7 @@ class StoreHookTest {
 
     @BeforeEach
     void reset() {
-        secondHook = StoreHook.NONE;
+        secondHook = (messages, connection) -> {};
     }
 
     @AfterAll
@@ -172,7 +172,7 @@ class StoreHookTest {
         Lab.eventually("nacked", () -> nacks(channel) > nacksBefore);
         assertThat(lab.inbox.rows("MESSAGE_ID_ = '" + id + "'")).isEmpty();
         assertThat(receipts(id)).isZero();
-        secondHook = StoreHook.NONE;
+        secondHook = (messages, connection) -> {};
         assertDeliveredWithOneReceipt(id);
     }
 

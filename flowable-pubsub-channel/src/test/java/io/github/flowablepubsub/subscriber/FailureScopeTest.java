@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FailureScopeTest {
 
     private final AtomicInteger names = new AtomicInteger();
-    private volatile StoreHook hook = StoreHook.NONE;
+    private volatile StoreHook hook = (messages, connection) -> {};
     private final BillingLab lab = new BillingLab(settings -> settings.setDatabasePatience(Duration.ofMinutes(10))
             .setStoreHooks(List.of((messages, connection) -> hook.storing(messages, connection))));
 
@@ -45,7 +45,7 @@ class FailureScopeTest {
 
     @AfterEach
     void heal() {
-        hook = StoreHook.NONE;
+        hook = (messages, connection) -> {};
         lab.onStep(name + "-bad", execution -> {});
         soon().until(() -> lab.stats(name).unacked() == 0);
     }
@@ -196,7 +196,7 @@ class FailureScopeTest {
         assertOthersAreDelivered(5);
         assertThat(lab.inbox.rows("MESSAGE_ID_ = '" + second + "'")).isEmpty();
 
-        hook = StoreHook.NONE;
+        hook = (messages, connection) -> {};
 
         assertThat(lab.message(first, "DONE").id())
                 .isLessThan(lab.message(second, "DONE").id());

@@ -49,7 +49,7 @@ class PartialOutageTest {
     private final LogLines log = new LogLines();
     private volatile InterceptedDataSource.Interceptor fault = call -> {};
     private volatile JavaDelegate step = execution -> {};
-    private volatile StoreHook hook = StoreHook.NONE;
+    private volatile StoreHook hook = (messages, connection) -> {};
 
     private final Node node = Node.start(
             database,

@@ -9,6 +9,7 @@ import io.github.flowablepubsub.channel.ByteSize;
 import io.github.flowablepubsub.channel.ChannelConfig.ConsumerSettings;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.connection.SubscriberFactory;
+import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -94,7 +95,8 @@ class PullSessionTest {
 
     private PullSession newSession() throws IOException {
         var connection = PubSubConnection.toEmulator(PubSubServer.PROJECT, server.endpoint());
-        var settings = new ConsumerSettings(1, 10, new ByteSize(1024), Duration.ofHours(1));
+        var settings =
+                new ConsumerSettings(1, 10, new ByteSize(1024), Duration.ofHours(1), 0, 0, Models.DEFAULT_LIMITS);
         var limits = FlowControlSettings.getDefaultInstance();
         return new PullSession(SUB, connection, null, session -> {
             var nearestToServer = new BeforeCancellation(() -> markedAtCancel.add(session.isAbandoned()));

@@ -580,7 +580,7 @@ abstract class TimelineContract {
                         "<intermediateCatchEvent id=\"rest\"><timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition></intermediateCatchEvent>"));
         String id = lab.startOrder("status", "st-1");
         assertThat(instance(id).positions())
-                .containsExactly(new Timeline.Position("approve", null, Timeline.Position.Kind.USER_TASK, null));
+                .containsExactly(new Timeline.Position("approve", null, Timeline.Position.Kind.USER_TASK, null, null));
         assertThat(entries(id, Timeline.Reached.class))
                 .extracting(Timeline.Reached::activity)
                 .containsExactly("approve");
@@ -681,6 +681,7 @@ abstract class TimelineContract {
                         List.of("start"),
                         List.of(),
                         List.of(new Progress.Tokens("wait", null, Progress.State.OVERDUE, 1)),
+                        List.of(),
                         List.of()));
         var jobs = lab.node.engine.getManagementService();
         String timer = jobs.createTimerJobQuery()

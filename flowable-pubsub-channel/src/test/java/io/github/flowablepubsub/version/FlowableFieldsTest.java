@@ -6,21 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.github.flowablepubsub.version.FlowableFields.Field;
-import java.io.IOException;
 import java.net.URL;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.flowable.job.api.Job;
-import org.flowable.task.api.Task;
-import org.flowable.variable.service.impl.persistence.entity.VariableInstanceEntity;
-import org.flowable.variable.service.impl.types.TraceableObject;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -37,22 +26,6 @@ class FlowableFieldsTest {
     /** A field that the plugin expects in a class of Flowable, or in one of its superclasses. */
     record Read(String owner, String field, Class<?> type) {}
 
-    private static final List<Read> IN_PLACE = List.of(
-            new Read(BPMN + "SaveTaskCmd", "task", Task.class),
-            new Read(CMMN + "SaveTaskCmd", "task", Task.class),
-            new Read(BPMN + "BulkSaveTasksCmd", "taskEntities", Collection.class),
-            new Read(CMMN + "BulkSaveTasksCmd", "taskEntities", Collection.class),
-            new Read(
-                    "org.flowable.task.service.impl.persistence.entity.TaskEntityImpl",
-                    "assigneeUpdatedCount",
-                    int.class),
-            new Read(
-                    VARIABLES + "TraceableVariablesCommandContextCloseListener",
-                    "traceableObject",
-                    TraceableObject.class),
-            new Read(VARIABLES + "TraceableObject", "tracedObject", Object.class),
-            new Read(VARIABLES + "TraceableObject", "variableInstanceEntity", VariableInstanceEntity.class));
-
     /** Read from the class files, because reflection would need the JPA API that fits each Flowable version. */
     private static final JavaClasses OWNERS = new ClassFileImporter()
             .importUrls(reads().map(Read::owner)
@@ -61,7 +34,7 @@ class FlowableFieldsTest {
                     .toList());
 
     static Stream<Read> reads() {
-        return Stream.concat(Stream.of(Field.values()).flatMap(FlowableFieldsTest::readsOf), IN_PLACE.stream());
+        return Stream.of(Field.values()).flatMap(FlowableFieldsTest::readsOf);
     }
 
     /** The ids are read from any command that Flowable refuses. These are the commands of an action's usual calls. */
@@ -133,19 +106,5 @@ class FlowableFieldsTest {
                 .as("%s on Flowable %s", read, FlowableVersion.name())
                 .anyMatch(field -> field.getName().equals(read.field())
                         && field.getRawType().isAssignableTo(read.type()));
-    }
-
-    /** The frozen package has the names in its own source: as arguments of {@code getValue}, and in one constant. */
-    @Test
-    void theFieldsThatInplaceReadsAreAllChecked() throws IOException {
-        Pattern name = Pattern.compile("(?:getValue\\(|ASSIGNMENTS = )\"(\\w+)\"");
-        List<String> names = new ArrayList<>();
-        try (Stream<Path> sources = Files.list(Path.of("src/main/java/io/github/flowablepubsub/inplace"))) {
-            for (Path source : sources.toList()) {
-                name.matcher(Files.readString(source)).results().forEach(found -> names.add(found.group(1)));
-            }
-        }
-
-        assertThat(names).hasSameElementsAs(IN_PLACE.stream().map(Read::field).toList());
     }
 }

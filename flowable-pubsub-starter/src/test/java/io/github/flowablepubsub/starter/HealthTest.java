@@ -132,7 +132,7 @@ class HealthTest {
 
     @Test
     void outdatedInboxCountsAreOmittedAndMarkedStale() {
-        var old = new TableState.Snapshot(Map.of(), Map.of(), Instant.now().minusSeconds(570));
+        var old = new TableState.Snapshot(Map.of(), Map.of(), Instant.now().minusSeconds(570), Map.of());
         assertThat(PubSubHealth.table(old)).containsEntry("stale", true).doesNotContainKey("parked");
     }
 }

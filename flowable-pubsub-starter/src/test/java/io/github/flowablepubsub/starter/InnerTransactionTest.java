@@ -20,7 +20,6 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import javax.sql.DataSource;
 import org.flowable.common.engine.impl.cfg.TransactionState;
 import org.flowable.common.engine.impl.context.Context;
@@ -57,11 +56,10 @@ class InnerTransactionTest {
     /** Runs the test's code, as the look-up of the channel "action" and as the consumer of the channel "consumer". */
     static class Shop implements ReceiverLookup, EventRegistryEventConsumer {
         volatile Runnable code;
-        volatile Function<Runnable, Delivery> delivery;
 
         @Override
         public Optional<Delivery> find(ReceivedMessage message) {
-            return Optional.of(delivery.apply(code));
+            return Optional.of(Delivery.withoutInstance(code));
         }
 
         @Override
@@ -141,7 +139,6 @@ class InnerTransactionTest {
 
     @BeforeEach
     void startOrder() {
-        shop.delivery = Delivery::withoutInstance;
         order = UUID.randomUUID().toString();
         String instance = runtime.startProcessInstanceByKey("order", Map.of("auftragId", order))
                 .getId();
@@ -217,30 +214,6 @@ class InnerTransactionTest {
         deliverAndShipOnce("action");
 
         assertThat(rollbacks).hasValue(1);
-    }
-
-    @Test
-    @SuppressWarnings("deprecation")
-    void aSavepointThatUndoesAChangeInPlaceFailsTheAttempt() {
-        shop.delivery = Delivery::of;
-        runtime.setVariable(token, "payments", new AtomicInteger());
-        TransactionTemplate savepoint = requiresNew();
-        savepoint.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
-        AtomicBoolean first = new AtomicBoolean(true);
-        shop.code = () -> {
-            runtime.getVariable(token, "payments", AtomicInteger.class).incrementAndGet();
-            savepoint.executeWithoutResult(status -> {
-                runtime.getVariable(token, "auftragId");
-                if (first.getAndSet(false)) {
-                    status.setRollbackOnly();
-                }
-            });
-            runtime.trigger(token);
-        };
-
-        deliverAndShipOnce("action");
-
-        assertThat(runtime.getVariable(token, "payments")).hasToString("1");
     }
 
     private TransactionTemplate requiresNew() {

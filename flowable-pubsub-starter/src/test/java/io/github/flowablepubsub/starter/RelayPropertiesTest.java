@@ -12,20 +12,24 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 class RelayPropertiesTest {
 
     @Test
-    void withoutPropertiesTheRecordHasTheInitialNumberOfThreads() {
-        assertThat(bind(Map.of())).isEqualTo(new PubSubProperties.Relay(true, 4, Duration.ofSeconds(5)));
+    void withoutPropertiesTheRecordFixesNoNumberOfThreads() {
+        assertThat(bind(Map.of()))
+                .isEqualTo(new PubSubProperties.Relay(
+                        true, null, Duration.ofSeconds(5), Duration.ofMinutes(1), Duration.ZERO));
     }
 
     @Test
     void anotherRelayPropertyLeavesTheThreadsAlone() {
         assertThat(bind(Map.of("flowable.pubsub.relay.enabled", "false")))
-                .isEqualTo(new PubSubProperties.Relay(false, 4, Duration.ofSeconds(5)));
+                .isEqualTo(new PubSubProperties.Relay(
+                        false, null, Duration.ofSeconds(5), Duration.ofMinutes(1), Duration.ZERO));
     }
 
     @Test
     void theRecordHasTheNumberOfThreadsThatIsSet() {
         assertThat(bind(Map.of("flowable.pubsub.relay.threads", "9")))
-                .isEqualTo(new PubSubProperties.Relay(true, 9, Duration.ofSeconds(5)));
+                .isEqualTo(new PubSubProperties.Relay(
+                        true, 9, Duration.ofSeconds(5), Duration.ofMinutes(1), Duration.ZERO));
     }
 
     private static PubSubProperties.Relay bind(Map<String, String> properties) {

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.sample;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,6 +20,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -456,14 +458,44 @@ class InboxEndpointTest {
                     "There is no parameter instance, allowed: why, actor, ids, operation");
             assertRefused(http(app, "/" + row + "/retry", "{\"receiver\": \"2\"}"), "There is no parameter receiver");
             for (String route : List.of("/orders/search?q=0&", "/messages/counts?", "/sends/unsent?")) {
-                assertThat(ok(app, route + "limit=2&after=1&before=9&newest=true", null))
-                        .isEqualTo(ok(app, route, null));
+                assertRefused(http(app, route + "before=9", null), "There is no parameter before");
             }
             assertRefused(http(app, "?before=9", null), "There is no parameter before");
             assertRefused(http(app, "/" + row + "/retry", "{\"limit\": 2}"), "There is no parameter limit");
             assertRefused(http(app, "?olderThan=soon", null), "olderThan is soon, allowed: a duration");
             assertRefused(http(app, "/instances/waiting?process=%00", null), "process has a NUL character");
             assertThat(ok(app, "?state=OPEN&state=PARKED", null)).contains("NO_MATCH");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyShowPayloadRevealsAFailedJobsErrorAndFrames(boolean shown) {
+        try (ConfigurableApplicationContext app = run(EXPOSED, "--flowable.pubsub.admin.show-payload=" + shown)) {
+            app.getBean(RepositoryService.class)
+                    .createDeployment()
+                    .addString(
+                            "order.bpmn",
+                            SEND_THEN_FAIL.replace(
+                                    "flowable:type=\"send-event\"",
+                                    "flowable:async=\"true\" flowable:expression=\"${true}\""))
+                    .deploy();
+            app.getBean(RuntimeService.class).startProcessInstanceByKey("order", "0", Map.of("text", SECRET));
+            PubSubInboxService service = app.getBean(PubSubInboxService.class);
+            String group = await().atMost(Duration.ofMinutes(1))
+                    .until(() -> service.failedJobs(1).groups(), groups -> !groups.isEmpty())
+                    .get(0)
+                    .id();
+
+            for (String route :
+                    List.of("/jobs/failed", "/jobs/group?q=" + URLEncoder.encode(group, UTF_8), "/orders/search?q=0")) {
+                String response = ok(app, route, null);
+                assertThat(response).as(route).contains("Exception");
+                assertThat(response.contains(SECRET)).as(response).isEqualTo(shown);
+                assertThat(shown || !response.contains("\"frames\""))
+                        .as(response)
+                        .isTrue();
+            }
         }
     }
 

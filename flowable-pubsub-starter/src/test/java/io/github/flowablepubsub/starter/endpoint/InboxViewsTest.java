@@ -13,7 +13,14 @@ class InboxViewsTest {
     @Test
     void aGroupOfFailuresIsNotBlamedOnTheProcess() {
         InboxGroups.Group failed = new InboxGroups.Group(
-                "orders", "", MessageState.PARKED, "PROCESS_FAILED", 2L, OffsetDateTime.parse("2026-06-01T12:00Z"), 7L);
+                "orders",
+                "",
+                MessageState.PARKED,
+                "PROCESS_FAILED",
+                2L,
+                OffsetDateTime.parse("2026-06-01T12:00Z"),
+                7L,
+                0L);
 
         InboxViews.Groups groups = InboxViews.groups(new InboxGroups(List.of(failed), true));
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.Timeline;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class InstanceResourceTest {
@@ -22,7 +23,19 @@ class InstanceResourceTest {
                 "Wrapper of DE89",
                 "For input string: DE89 3704",
                 "at imitated.DE89(3704)");
-        Timeline timeline = new Timeline(List.of(), List.of(), List.of(), List.of(), List.of(), true, List.of(job));
+        Timeline timeline = new Timeline(
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                true,
+                List.of(job),
+                false,
+                List.of(),
+                List.of(),
+                Map.of(),
+                List.of());
 
         assertThat(Responses.fields(new InstanceResource(null, false).shown(timeline))
                         .toString())

@@ -39,7 +39,7 @@ class RequestLimitsTest {
             ManyRows rows = new ManyRows(lab.database);
             rows.messages("orders", limit + 1, "STATE_ = 'PARKED'");
             rows.insert("FLW_PUBSUB_LANE", limit + 1, "CHANNEL_KEY_ = 'orders'", "ORDER_KEY_ = 'k' || X");
-            BulkResource resource = new BulkResource(lab.node.pubsub.inbox(), new DiscardCursors());
+            BulkResource resource = new BulkResource(lab.node.pubsub.inbox());
             InboxFilter filter = InboxFilter.PARKED.withChannel("orders");
 
             InboxBulk first = resource.apply(

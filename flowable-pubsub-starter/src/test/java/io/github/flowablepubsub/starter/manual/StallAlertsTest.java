@@ -116,10 +116,7 @@ class StallAlertsTest {
 
     @Test
     void theDocumentedAlertTableCoversEveryReasonWhyAMessageIsNotDelivered() throws IOException {
-        List<String> reasons = Stream.of(Reason.class.getFields())
-                .filter(field -> field.isEnumConstant() && !field.isAnnotationPresent(Deprecated.class))
-                .map(field -> field.getName())
-                .toList();
+        List<String> reasons = Stream.of(Reason.values()).map(Reason::name).toList();
         assertThat(table().map(Stall::what)).containsAll(reasons);
     }
 

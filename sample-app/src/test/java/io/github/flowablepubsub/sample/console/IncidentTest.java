@@ -153,8 +153,8 @@ class IncidentTest extends ConsoleFixture {
 
     private InboxMessage publish(String body, Predicate<InboxMessage> condition) {
         String id = server.publish("claims", body);
-        InboxFilter filter =
-                new InboxFilter(List.of(MessageState.values()), "claims", null, null, null, null, id, null, null);
+        InboxFilter filter = new InboxFilter(
+                List.of(MessageState.values()), "claims", null, null, null, null, id, null, null, null, false);
         return soon().pollInterval(Duration.ofMillis(20))
                 .until(() -> inbox.find(filter, 0, 1).messages(), found -> found.stream()
                         .anyMatch(condition))

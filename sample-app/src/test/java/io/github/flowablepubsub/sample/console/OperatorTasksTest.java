@@ -149,7 +149,8 @@ class OperatorTasksTest extends ConsoleFixture {
 
     private long publish(String channel, String body, MessageState state) {
         String id = server.publish(channel, body);
-        InboxFilter filter = new InboxFilter(List.of(state), channel, null, null, null, null, id, null, null);
+        InboxFilter filter =
+                new InboxFilter(List.of(state), channel, null, null, null, null, id, null, null, null, false);
         return soon().pollInterval(Duration.ofMillis(20))
                 .until(() -> inbox.find(filter, 0, 1).messages(), found -> !found.isEmpty())
                 .get(0)
@@ -358,7 +359,7 @@ class OperatorTasksTest extends ConsoleFixture {
     @Test
     @Order(7)
     void aUrlInTheOldFormatOpensTheMessageList_andRetrySelectedRetriesOnlyTheSelectedMessages() throws IOException {
-        open("#?state=PARKED&channel=orders");
+        open("#/messages?state=PARKED&channel=orders");
         browser.click(By.cssSelector("[aria-label='Select this page']"));
         sees("Retry 5 selected");
         for (String key : List.of("SO-0999", "SO-2002", "SO-2003")) {

@@ -163,8 +163,8 @@ class StandstillTest extends ConsoleFixture {
 
     private InboxMessage parcel(String order, Predicate<InboxMessage> condition) {
         String id = server.publish("parcels", "{\"rma\": \"" + order + "\"}");
-        InboxFilter filter =
-                new InboxFilter(List.of(MessageState.values()), null, null, null, null, null, id, null, null);
+        InboxFilter filter = new InboxFilter(
+                List.of(MessageState.values()), null, null, null, null, null, id, null, null, null, false);
         return soon().until(() -> inbox.find(filter, 0, 1).messages(), found -> found.stream()
                         .anyMatch(condition))
                 .get(0);
