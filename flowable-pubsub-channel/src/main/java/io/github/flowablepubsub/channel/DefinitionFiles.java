@@ -62,7 +62,7 @@ public final class DefinitionFiles {
                 if (files != null) {
                     files.values().forEach(file -> convert(file, registry));
                 }
-                return commandExecutor.execute(new Windows1252Duplicates(builder, DefinitionFiles::isDefinition));
+                return super.deploy(builder);
             }
         });
     }

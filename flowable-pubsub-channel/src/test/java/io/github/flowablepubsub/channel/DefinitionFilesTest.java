@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.primitives.Bytes;
 import io.github.flowablepubsub.lab.Lab;
-import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.io.ByteArrayInputStream;
@@ -31,23 +30,14 @@ class DefinitionFilesTest {
         }
     }
 
-    /** Earlier releases stored such a file as UTF-8, and kept the parts that already were UTF-8. */
     @Test
-    void aFileInTwoEncodingsIsAcceptedOnlyAsTheDuplicateOfAStoredDeployment() {
+    void aFileInTwoEncodingsIsRefused() {
         String first = "{\"key\": \"größe\", ";
         String second = "\"name\": \"€\"}";
         byte[] mixed =
                 Bytes.concat(("\uFEFF" + first).getBytes(UTF_8), second.getBytes(Charset.forName("windows-1252")));
-        try (Lab lab = Lab.start(TestDatabase.H2.create(), Map.of(), settings -> settings.setAutoStart(false));
-                LogLines log = new LogLines()) {
-            String stored =
-                    deployment(lab, (first + second).getBytes(UTF_8)).deploy().getId();
-
-            assertThat(deployment(lab, mixed).deploy().getId()).isEqualTo(stored);
-            assertThat(log.all().toString()).contains("size.event is not valid UTF-8");
-            assertThatThrownBy(() -> deployment(lab, mixed)
-                            .addString("new.event", Models.EVENT)
-                            .deploy())
+        try (Lab lab = Lab.start(TestDatabase.H2.create(), Map.of(), settings -> settings.setAutoStart(false))) {
+            assertThatThrownBy(() -> deployment(lab, mixed).deploy())
                     .hasMessage("Event file size.event is not valid UTF-8; save it as UTF-8");
         }
     }

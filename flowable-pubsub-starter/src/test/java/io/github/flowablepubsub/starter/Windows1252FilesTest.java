@@ -49,21 +49,16 @@ class Windows1252FilesTest {
     }
 
     @Test
-    void theAppRestartsWithUnchangedFiles_andAChangeIsRefusedUntilTheyAreSavedAsUtf8() throws IOException {
+    void theFilesAreRefused_andSavingThemAsUtf8ContinuesWithTheStoredDeployment() throws IOException {
         // This stores the same bytes as the earlier release did for the files in Windows-1252.
         start(UTF_8, "Größe in €").close();
 
-        try (ConfigurableApplicationContext node = start(WINDOWS_1252, "Größe in €")) {
-            assertThat(deployments(node)).isOne();
-            assertThat(deliver(node, "L")).containsExactly("L");
-        }
-
-        assertThatThrownBy(() -> start(WINDOWS_1252, "Grüße in €").close())
+        assertThatThrownBy(() -> start(WINDOWS_1252, "Größe in €").close())
                 .hasStackTraceContaining("is not valid UTF-8; save it as UTF-8");
 
-        try (ConfigurableApplicationContext node = start(UTF_8, "Grüße in €")) {
-            assertThat(deployments(node)).isEqualTo(2);
-            assertThat(deliver(node, "XL")).containsExactlyInAnyOrder("L", "XL");
+        try (ConfigurableApplicationContext node = start(UTF_8, "Größe in €")) {
+            assertThat(deployments(node)).isOne();
+            assertThat(deliver(node, "L")).containsExactly("L");
         }
     }
 
