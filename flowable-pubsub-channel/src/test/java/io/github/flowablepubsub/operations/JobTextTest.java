@@ -81,6 +81,18 @@ class JobTextTest {
         assertThat(text.message()).contains("a.Failure").doesNotContain("Billing");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theReportHasTheAttributesOnlyWithShowPayload(boolean showPayload) {
+        InboxContent content = new InboxContent("{}", null, "{\"iban\": \"DE89\"}");
+
+        String report =
+                ofMessage("m1", "A-1", "NO_MATCH", "x", content, showPayload).record();
+
+        assertThat(report.contains("DE89")).isEqualTo(showPayload);
+        assertThat(report.contains("see ATTRIBUTES_ of row 4711")).isEqualTo(!showPayload);
+    }
+
     @Test
     void theReportOfAFailedLookupAdvisesFixingTheLookup() {
         String error = "Given up: The look-up ${orders} failed: " + QUOTING;

@@ -36,7 +36,7 @@ final class ConsoleAddress implements ApplicationListener<ApplicationStartedEven
         this.admin = admin;
     }
 
-    static boolean isExposed(Environment environment) {
+    private static boolean isExposed(Environment environment) {
         return listsEndpoint(environment, "include") && !listsEndpoint(environment, "exclude");
     }
 
@@ -80,12 +80,15 @@ final class ConsoleAddress implements ApplicationListener<ApplicationStartedEven
     private String login() {
         if (mayLackLogin()) {
             return " (it needs a login: add spring-boot-starter-security, unless your server logs users in)";
+        } else if (!admin.requireLogin() && admin.readRoles().isEmpty()) {
+            return "";
         }
-        return admin.readRoles().isEmpty()
-                ? ""
-                : Stream.concat(admin.readRoles().stream(), admin.writeRoles().stream())
-                        .distinct()
-                        .collect(Collectors.joining(" or ", " (for users with the role ", ")"));
+        String roles = Stream.concat(admin.readRoles().stream(), admin.writeRoles().stream())
+                .distinct()
+                .collect(Collectors.joining(" or "));
+        return roles.isEmpty()
+                ? " (nobody may open it until you set flowable.pubsub.admin.read-roles or write-roles)"
+                : " (for users with the role " + roles + ")";
     }
 
     private boolean mayLackLogin() {

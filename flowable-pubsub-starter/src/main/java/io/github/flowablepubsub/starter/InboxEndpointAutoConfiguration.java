@@ -5,7 +5,6 @@ import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.starter.endpoint.InboxAccess;
 import io.github.flowablepubsub.starter.endpoint.InboxEndpoint;
 import io.github.flowablepubsub.starter.endpoint.InboxRequests;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.invoke.OperationInvokerAdvisor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -13,7 +12,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.env.Environment;
 
 /**
  * Auto-configures the Actuator endpoint {@code pubsubinbox} and its console, if Actuator is on the class path. The
@@ -34,13 +32,7 @@ public class InboxEndpointAutoConfiguration {
     }
 
     @Bean
-    OperationInvokerAdvisor pubSubInboxRequests(PubSubProperties properties, Environment environment) {
-        InboxAccess access = InboxAccess.of(properties.admin());
-        if (access.equals(InboxAccess.WITHOUT_ROLES) && ConsoleAddress.isExposed(environment)) {
-            LoggerFactory.getLogger(InboxEndpoint.class)
-                    .warn(
-                            "Every user who reaches /actuator/pubsubinbox can retry and discard messages, while edit and pause are refused. Set flowable.pubsub.admin.read-roles and flowable.pubsub.admin.write-roles");
-        }
-        return new InboxRequests(properties.admin().requireLogin(), access);
+    OperationInvokerAdvisor pubSubInboxRequests(PubSubProperties properties) {
+        return new InboxRequests(InboxAccess.of(properties.admin()));
     }
 }

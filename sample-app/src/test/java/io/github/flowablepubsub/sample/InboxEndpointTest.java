@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -105,7 +106,7 @@ class InboxEndpointTest {
             };
         }
 
-        /** Logs every request in, as a user with all roles. */
+        /** Logs every request in, as a user with the roles READER and OPERATOR. */
         @Bean
         @ConditionalOnProperty("test.logged-in")
         Filter login() {
@@ -118,7 +119,7 @@ class InboxEndpointTest {
 
                         @Override
                         public boolean isUserInRole(String role) {
-                            return true;
+                            return List.of("READER", "OPERATOR").contains(role);
                         }
                     },
                     response);
@@ -709,11 +710,35 @@ class InboxEndpointTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"'', nobody may open it until you set flowable.pubsub.admin.read-roles", "STAFF, STAFF)"})
     @ExtendWith(OutputCaptureExtension.class)
-    void editAndPauseAreRefusedWithoutConfiguredRoles(CapturedOutput output) {
+    void aUserWithoutAConfiguredRoleReadsAndChangesNothing(String writeRoles, String logged, CapturedOutput output) {
+        try (ConfigurableApplicationContext app = run(
+                EXPOSED,
+                "--test.logged-in=true",
+                "--logging.level.io.github.flowablepubsub.starter=info",
+                "--flowable.pubsub.admin.require-login=true",
+                "--flowable.pubsub.admin.write-roles=" + writeRoles)) {
+            String row = parked(app, 1).get(0).id().toString();
+
+            assertThat(RouteTable.readingPaths(row))
+                    .allMatch(path -> isForbidden(http(app, path, null), "flowable.pubsub.admin.read-roles"));
+            assertThat(RouteTable.writingPaths(row))
+                    .allMatch(path -> isForbidden(http(app, path, "{\"why\": \"x\"}"), "write-roles"));
+            assertThat(http(app, "/console", null))
+                    .matches(page -> isForbidden(page, "flowable.pubsub.admin.read-roles"));
+            assertThat(app.getBean(PubSubInboxService.class)
+                            .find(InboxFilter.PARKED, 0, 10)
+                            .messages())
+                    .hasSize(1);
+            assertThat(output).contains(logged);
+        }
+    }
+
+    @Test
+    void editAndPauseAreRefusedWithoutConfiguredRoles() {
         try (ConfigurableApplicationContext app = run(EXPOSED)) {
-            assertThat(output).contains("Set flowable.pubsub.admin.read-roles");
             assertThat(RouteTable.writingPaths("1"))
                     .filteredOn(path -> !isForbidden(http(app, path, "{}"), "write-roles"))
                     .as("the changes that need no write role")

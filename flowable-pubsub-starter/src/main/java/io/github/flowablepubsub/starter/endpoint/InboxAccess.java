@@ -6,30 +6,32 @@ import java.util.List;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
-/** Who may read and change the inbox over HTTP. */
+/**
+ * Who may read and change the inbox over HTTP. Both need a configured role, unless the application has switched the
+ * login off.
+ */
 @Internal
-public record InboxAccess(List<String> readRoles, List<String> writeRoles) {
-    public static final InboxAccess WITHOUT_ROLES = new InboxAccess(List.of(), List.of());
+public record InboxAccess(boolean requireLogin, List<String> readRoles, List<String> writeRoles) {
 
     public static InboxAccess of(PubSubProperties.Admin admin) {
-        return new InboxAccess(admin.readRoles(), admin.writeRoles());
+        return new InboxAccess(admin.requireLogin(), admin.readRoles(), admin.writeRoles());
+    }
+
+    private boolean everyoneMayRead() {
+        return !requireLogin && readRoles.isEmpty();
     }
 
     boolean mayRead(SecurityContext login) {
-        return readRoles.isEmpty() || hasAny(login, readRoles) || hasAny(login, writeRoles);
+        return everyoneMayRead() || hasAny(login, readRoles) || hasWriteRole(login);
     }
 
-    /**
-     * Returns whether the user may make changes. If no roles are configured, every user may. If only read roles are
-     * configured, no user may, because readers must stay read-only.
-     */
     boolean mayWrite(SecurityContext login) {
-        return equals(WITHOUT_ROLES) || hasWriteRole(login);
+        return (everyoneMayRead() && writeRoles.isEmpty()) || hasWriteRole(login);
     }
 
     /**
      * Returns whether the user has one of the write roles. Editing a message, pausing or resuming a channel, and
-     * retrying a job require such a role even if no roles are configured.
+     * retrying a job require such a role even if the login is switched off.
      */
     boolean hasWriteRole(SecurityContext login) {
         return hasAny(login, writeRoles);
@@ -40,7 +42,7 @@ public record InboxAccess(List<String> readRoles, List<String> writeRoles) {
     }
 
     WebEndpointResponse<Object> needsReadRole() {
-        return needs("read-roles");
+        return needs("read-roles or write-roles");
     }
 
     WebEndpointResponse<Object> needsWriteRole() {

@@ -26,11 +26,9 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 /**
  * Guards requests to {@link InboxEndpoint}: a missing login or role gets 403, an invalid request gets 400 with the
  * reason, and a database outage gets 503. Every JSON response leaves as {@link OwnJson}.
- *
- * @param requireLogin whether a login is needed
  */
 @Internal
-public record InboxRequests(boolean requireLogin, InboxAccess access) implements OperationInvokerAdvisor {
+public record InboxRequests(InboxAccess access) implements OperationInvokerAdvisor {
 
     /** A parameter to ignore: Spring Security appends it to the URL after a form login. */
     private static final String AFTER_LOGIN = "continue";
@@ -44,7 +42,8 @@ public record InboxRequests(boolean requireLogin, InboxAccess access) implements
         String who = isNobody(login.getPrincipal())
                 ? "You are not logged in."
                 : "You are logged in as " + SessionResource.user(login) + ", but have no role for this console.";
-        return who + " Ask your administrator for a read or write role, then log in again.";
+        return who
+                + " Ask your administrator for a role in flowable.pubsub.admin.read-roles or write-roles, then log in again.";
     }
 
     @Override
@@ -65,7 +64,7 @@ public record InboxRequests(boolean requireLogin, InboxAccess access) implements
                     Objects.requireNonNullElse(context.resolveArgument(SecurityContext.class), SecurityContext.NONE);
             boolean isPage = type == OperationType.READ
                     && InboxConsole.isPage(context.getArguments().get("what"));
-            if (requireLogin && isNobody(login.getPrincipal())) {
+            if (access.requireLogin() && isNobody(login.getPrincipal())) {
                 String why =
                         "Nobody is logged in. Protect the actuator with Spring Security, or let everybody who reaches this"
                                 + " address change messages: flowable.pubsub.admin.require-login=false";

@@ -24,7 +24,7 @@ public final class RouteTable {
     }
 
     private static Stream<Route> routes(WebEndpointHttpMethod method) {
-        return new InboxRoutes(null, null, false, false, InboxAccess.WITHOUT_ROLES)
+        return new InboxRoutes(null, null, false, false, new InboxAccess(true, List.of(), List.of()))
                 .all().stream().filter(route -> route.method() == method);
     }
 
