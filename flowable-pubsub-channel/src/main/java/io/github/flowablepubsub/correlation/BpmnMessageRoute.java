@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.correlation;
 
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.EngineMapper;
@@ -179,7 +180,8 @@ final class BpmnMessageRoute extends Route {
                 : " to compare with " + target.comparedWith() + ", and process " + process
                         + " does not start with message " + message();
         return Outcome.undelivered(
-                Reason.NO_CORRELATION_VALUE, "Event " + event.getEventKey() + " has no " + missing + purpose);
+                Reason.NO_CORRELATION_VALUE,
+                ErrorText.of("Event " + event.getEventKey() + " has no " + missing + purpose));
     }
 
     @Override

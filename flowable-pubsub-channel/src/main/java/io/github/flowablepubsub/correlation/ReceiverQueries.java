@@ -60,7 +60,7 @@ public final class ReceiverQueries {
             return search.peek(channel, reading).rejection();
         } catch (RuntimeException e) {
             String problem = explain(e, channel, events.events());
-            return Outcome.undelivered(Reason.UNREADABLE, new ErrorText(problem, "").stored());
+            return Outcome.undelivered(Reason.UNREADABLE, ErrorText.of(problem));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.correlation;
 
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.MatchKeys;
@@ -72,10 +73,10 @@ final class RegistryRoute extends Route {
         if (!missing.isEmpty() && missing.size() == parameters.size()) {
             return Outcome.undelivered(
                     Reason.NO_CORRELATION_VALUE,
-                    "Event " + event.getEventKey() + " has " + without
+                    ErrorText.of("Event " + event.getEventKey() + " has " + without
                             + (uniqueStartWithoutKey
                                     ? ", which its unique start needs"
-                                    : ", and nothing matches without it"));
+                                    : ", and nothing matches without it")));
         }
         String instead = forRunningInstance ? " (the unique instance that it would start is running)" : "";
         String note = missing.isEmpty() ? "" : " (it has " + without + ")";

@@ -8,6 +8,7 @@ import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.correlation.OlderLookupFailedException;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.PendingMessage;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Incoming;
@@ -104,8 +105,8 @@ final class ClaimedMessage {
         if (row.cleared()) {
             return Optional.of(Outcome.undelivered(
                     Reason.UNREADABLE,
-                    "The message was finished, and its body cleared after the retention period;"
-                            + " to have it delivered, publish it again"));
+                    ErrorText.ofDetails("The message was finished, and its body cleared after the retention period;"
+                            + " to have it delivered, publish it again")));
         }
         return Optional.empty();
     }

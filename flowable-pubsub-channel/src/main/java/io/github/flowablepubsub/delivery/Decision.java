@@ -8,6 +8,7 @@ import io.github.flowablepubsub.channel.ChannelPolicy.RetryPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.FilterVerdict;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxRow;
@@ -16,7 +17,6 @@ import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.store.RowChange.WaitTimes;
 import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.DurationText;
-import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Objects;
@@ -35,9 +35,6 @@ public final class Decision {
      * send task that has not sent its request yet, or a unique start whose previous instance still runs.
      */
     static final Duration POLL_INTERVAL = Duration.ofHours(1);
-
-    /** The maximum length of an error text, which fits the column on every database. */
-    private static final int MAX_ERROR = 2000;
 
     private Decision() {}
 
@@ -82,17 +79,19 @@ public final class Decision {
                         ? waitForReceiver(outcome, facts, policy)
                         : waitOrExpire(outcome, reason, facts, policy);
             case SUSPENDED -> waitForReceiver(outcome, facts, policy);
-            case AMBIGUOUS, SUBSCRIPTION_GONE, UNREADABLE, NO_CORRELATION_VALUE -> park(reason, outcome.detail());
+            case AMBIGUOUS, SUBSCRIPTION_GONE, UNREADABLE, NO_CORRELATION_VALUE ->
+                RowChange.parked(reason, outcome.error());
             case PROCESS_FAILED ->
                 outcome.permanent()
-                        ? park(reason, "Not retried, because the failure is permanent: " + outcome.detail())
-                        : processFailed(facts, policy.retry(), outcome.detail());
+                        ? RowChange.parked(
+                                reason, outcome.error().withPrefix("Not retried, because the failure is permanent: "))
+                        : processFailed(facts, policy.retry(), outcome.error());
             case IN_WORK ->
                 facts.row().consecutiveFailures() == 0 // retry once: the message may not have caused the crash
-                        ? retry(facts, policy.retry(), Reason.PROCESS_FAILED, facts.now(), outcome.detail())
-                        : processFailed(facts, policy.retry(), outcome.detail());
+                        ? retry(facts, policy.retry(), Reason.PROCESS_FAILED, facts.now(), outcome.error())
+                        : processFailed(facts, policy.retry(), outcome.error());
             case INFRASTRUCTURE_FAILED ->
-                retry(facts, policy.retry(), reason, facts.row().failingSince(), outcome.detail())
+                retry(facts, policy.retry(), reason, facts.row().failingSince(), outcome.error())
                         .withWaitTimes(facts.row().waiting());
             default -> throw new IllegalStateException("No delivery ends as " + reason);
         };
@@ -111,7 +110,7 @@ public final class Decision {
             // The message waits for an instance to end. That wake-up can be lost, as when a node stops.
             next = Comparators.min(nextPoll(facts), expires);
         }
-        String error = text(outcome.detail() + note(facts));
+        ErrorText error = outcome.error().withSuffix(note(facts));
         RowChange change = RowChange.waiting(reason, next, expires, error);
         return withAlert(change, next, facts, alarmAfter(policy)).awaiting(awaited);
     }
@@ -148,7 +147,7 @@ public final class Decision {
      */
     private static RowChange waitForReceiver(Undelivered outcome, Facts facts, ChannelPolicy policy) {
         OffsetDateTime next = nextPoll(facts);
-        RowChange change = RowChange.waiting(outcome.reason(), next, null, text(outcome.detail()));
+        RowChange change = RowChange.waiting(outcome.reason(), next, null, outcome.error());
         Duration alarmAfter = outcome.holdsUpOthers() ? Duration.ZERO : alarmAfter(policy);
         return withAlert(change, next, facts, alarmAfter).awaiting(outcome.awaited());
     }
@@ -175,20 +174,21 @@ public final class Decision {
         return note == null ? "" : "; " + note;
     }
 
-    private static RowChange processFailed(Facts facts, RetryPolicy retry, String error) {
+    private static RowChange processFailed(Facts facts, RetryPolicy retry, ErrorText error) {
         OffsetDateTime since = Objects.requireNonNullElse(facts.row().failingSince(), facts.now());
         if (!since.plus(retry.giveUpAfter()).isAfter(facts.now())) {
-            String detail = "Given up after " + DurationText.of(retry.giveUpAfter()) + ", failing since " + since + ": "
-                    + error;
-            return park(Reason.PROCESS_FAILED, detail).failingSince(since);
+            String prefix =
+                    "Given up after " + DurationText.of(retry.giveUpAfter()) + ", failing since " + since + ": ";
+            return RowChange.parked(Reason.PROCESS_FAILED, error.withPrefix(prefix))
+                    .failingSince(since);
         }
         return retry(facts, retry, Reason.PROCESS_FAILED, since, error);
     }
 
     private static RowChange retry(
-            Facts facts, RetryPolicy retry, Reason reason, @Nullable OffsetDateTime since, String error) {
+            Facts facts, RetryPolicy retry, Reason reason, @Nullable OffsetDateTime since, ErrorText error) {
         OffsetDateTime next = facts.now().plus(backOff(retry, facts.row().consecutiveFailures(), facts.jitter()));
-        return RowChange.open(reason, next, facts.expiresAt(), text(error)).failingSince(since);
+        return RowChange.open(reason, next, facts.expiresAt(), error).failingSince(since);
     }
 
     /**
@@ -208,22 +208,16 @@ public final class Decision {
         return Duration.ofMillis((long) (millis / 2 + millis / 2 * jitter));
     }
 
-    private static RowChange park(Reason reason, String error) {
-        return RowChange.parked(reason, text(error));
-    }
-
     /** Parks or discards a message that found no receiver within its time to live. */
     private static RowChange expired(Undelivered outcome, Reason reason, Facts facts, ChannelPolicy policy) {
-        String error = outcome.detail() + "; its time to live of "
-                + DurationText.of(facts.timeToLive().duration()) + " ended at " + facts.expiresAt() + note(facts)
-                + (reason == Reason.NO_MATCH ? ". " + facts.diagnosis().get() : "");
+        ErrorText error = outcome.error()
+                .withSuffix("; its time to live of "
+                        + DurationText.of(facts.timeToLive().duration()) + " ended at " + facts.expiresAt()
+                        + note(facts)
+                        + (reason == Reason.NO_MATCH ? ". " + facts.diagnosis().get() : ""));
         OnNoMatch action = reason == Reason.NO_MATCH
                 ? policy.parking().onNoMatch()
                 : policy.parking().onUnknownEvent();
-        return action == OnNoMatch.DISCARD ? RowChange.discarded(reason, text(error)) : park(reason, error);
-    }
-
-    private static String text(String error) {
-        return Texts.storable(error, MAX_ERROR);
+        return action == OnNoMatch.DISCARD ? RowChange.discarded(reason, error) : RowChange.parked(reason, error);
     }
 }

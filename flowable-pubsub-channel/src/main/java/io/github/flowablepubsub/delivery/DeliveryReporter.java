@@ -62,15 +62,15 @@ public final class DeliveryReporter {
     }
 
     /** Reports that a message of an {@code afterCorrelation} channel is nacked and is not stored in the inbox. */
-    void rejected(NewMessage message, Reason reason, @Nullable String error) {
+    void rejected(NewMessage message, Reason reason, ErrorText error) {
         ChannelId channel = message.channel();
         events.measure(measures -> measures.rejected(channel, reason));
         if (!rejected.allows(new Warning(channel, "were nacked", reason))) {
-            log.debug("Message {} nacked as {}: {}", message.messageId(), reason, error);
+            log.debug("Message {} nacked as {}: {}", message.messageId(), reason, error.stored(reason));
             return;
         }
 
-        String shown = Reason.withoutPayload(reason.name(), error);
+        String shown = error.summary();
         log.warn(
                 "Message nacked as {} (channel {}, message {}, event {}, key {}): {}. It has no row: Pub/Sub delivers it again"
                         + " after its retry policy's backoff, and moves it to the dead-letter topic after the last attempt, as"
@@ -81,8 +81,8 @@ public final class DeliveryReporter {
                 message.messageId(),
                 Texts.printable(message.eventKey()),
                 Texts.printable(message.correlationKey()),
-                shown == null ? "the error may quote the message, and is logged at DEBUG" : Texts.printable(shown),
-                ErrorText.parse(reason.name(), error).frames());
+                shown.isEmpty() ? "the error may quote the message, and is logged at DEBUG" : Texts.printable(shown),
+                error.frames());
     }
 
     private void publish(InboxRow row, RowChange change, Duration took) {
@@ -144,10 +144,11 @@ public final class DeliveryReporter {
     /** Returns the error's stack frames, unless the previous attempt has failed for the same reason. */
     private static String framesOfFirstFailure(InboxRow row, RowChange change) {
         boolean repeated = row.consecutiveFailures() > 0 && row.reason() == change.reason();
-        return repeated
-                ? ""
-                : ErrorText.parse(String.valueOf(change.reason()), change.error())
-                        .frames();
+        return repeated ? "" : errorOf(change).frames();
+    }
+
+    private static ErrorText errorOf(RowChange change) {
+        return Objects.requireNonNullElse(change.error(), ErrorText.of(""));
     }
 
     private void log(InboxRow row, RowChange change, boolean deadLetterJob) {
@@ -160,7 +161,7 @@ public final class DeliveryReporter {
             }
             return;
         }
-        String detail = Texts.printable(Reason.reported(row.id(), String.valueOf(reason), change.error()));
+        String detail = Texts.printable(errorOf(change).reported(row.id()));
         boolean suspended = reason == Reason.SUSPENDED;
         Object until = suspended
                 ? "its receiver is activated"

@@ -9,6 +9,7 @@ import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -71,7 +72,12 @@ public final class DirectDelivery {
     public record Committed(MessageStore.Deduplicated stored) implements Result {}
 
     /** The message was neither delivered nor stored in the inbox. The caller nacks the message. */
-    public record Rejected(Reason reason, @Nullable String error) implements Result {}
+    public record Rejected(Reason reason, ErrorText error) implements Result {
+
+        static Rejected heldBack(String why) {
+            return new Rejected(Reason.HELD_BACK, ErrorText.ofDetails(why));
+        }
+    }
 
     /** The node stops, or the channel was undeployed. The caller nacks the message. */
     public record Stopped() implements Result {}
@@ -112,11 +118,11 @@ public final class DirectDelivery {
     /** Rolls back the transaction of a message that cannot be delivered now, and carries the reason. */
     private static final class RejectedException extends FlowableException {
         private static final long serialVersionUID = 1L;
-        private final Reason reason;
+        private final transient Rejected result;
 
-        RejectedException(Reason reason, @Nullable String why) {
-            super(Objects.requireNonNullElse(why, reason.name()));
-            this.reason = reason;
+        RejectedException(Rejected result) {
+            super(result.reason().name());
+            this.result = result;
             setLogged(false);
         }
     }
@@ -199,9 +205,9 @@ public final class DirectDelivery {
             } catch (InstanceBusyException e) {
                 return new Busy(e);
             } catch (BodyReservation.NotGrantedException | OlderGoesFirstException e) {
-                return new Rejected(Reason.HELD_BACK, e.getMessage());
+                return Rejected.heldBack(String.valueOf(e.getMessage()));
             } catch (RejectedException e) {
-                return new Rejected(e.reason, e.getMessage());
+                return e.result;
             } catch (RuntimeException | Error failure) {
                 if (tries == LostRaces.MAX_TRIES || !attempt.isWorthAnotherTry(failure)) {
                     return resultOf(message, attempt, failure);
@@ -227,7 +233,7 @@ public final class DirectDelivery {
             return new Outage(failure);
         }
         Undelivered outcome = attempt.outcomeOf(failure);
-        return new Rejected(outcome.reason(), outcome.detail());
+        return new Rejected(outcome.reason(), outcome.error());
     }
 
     private MessageStore.Deduplicated insertAndDeliver(
@@ -235,7 +241,7 @@ public final class DirectDelivery {
         // Lock the lane first. Otherwise the insert could block on a running delivery of this message, or of another
         // one with the same deduplication key.
         if (!session.lock(received.lane())) {
-            throw new RejectedException(Reason.HELD_BACK, "another message of its key is being delivered");
+            throw new RejectedException(Rejected.heldBack("another message of its key is being delivered"));
         }
         MessageStore.Deduplicated found =
                 store.deduplicate(session, received.channel(), List.of(received), KeyReader.keyPolicy(channel));
@@ -250,7 +256,8 @@ public final class DirectDelivery {
             attempt.enterApplicationCode();
             return found;
         } else if (message.reason() != null) {
-            throw new RejectedException(message.reason(), message.error());
+            throw new RejectedException(new Rejected(
+                    message.reason(), ErrorText.parse(message.reason().name(), message.error())));
         }
         store.insert(session, found.fresh());
         LaneOrder order = new LaneOrder(session, message.lane(), channel);
@@ -258,18 +265,19 @@ public final class DirectDelivery {
         if (row == null) {
             throw new PausedException();
         } else if (!row.messageId().equals(message.messageId()) || order.isHeldBack(row)) {
-            throw new RejectedException(Reason.HELD_BACK, "an older message of its key is in the inbox");
+            throw new RejectedException(Rejected.heldBack("an older message of its key is in the inbox"));
         }
         ClaimedMessage claimed = attempt.begin(row);
         Outcome outcome = attempt.correlate(session, order, unknownEventOf(message));
         if (outcome instanceof Outcome.NotNext) {
-            throw new RejectedException(Reason.HELD_BACK, "an older message of its key goes first");
+            throw new RejectedException(Rejected.heldBack("an older message of its key goes first"));
         } else if (outcome instanceof Undelivered undelivered && undelivered.receiverPending()) {
-            throw new RejectedException(Reason.HELD_BACK, undelivered.detail());
+            throw new RejectedException(Rejected.heldBack(undelivered.error().summary()));
         }
         RowChange change = claimed.decide(session, outcome);
         if (change.state() != MessageState.DONE && change.reason() != Reason.FILTERED) {
-            throw new RejectedException(Objects.requireNonNull(change.reason()), change.error());
+            throw new RejectedException(
+                    new Rejected(Objects.requireNonNull(change.reason()), Objects.requireNonNull(change.error())));
         }
         attempt.write(session, change);
         return found;

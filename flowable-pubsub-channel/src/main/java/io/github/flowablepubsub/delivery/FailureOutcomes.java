@@ -46,9 +46,7 @@ final class FailureOutcomes {
                 lookup == null ? hook.map(name -> "The " + name) : Optional.of(FailureText.lookup(lookup));
         String blame = blamed.map(name -> name + " failed: ").orElse("");
         if (inOwnCode && (DatabaseFailures.isTransient(kind) || DatabaseFailures.isDatabasesFault(failure))) {
-            return Outcome.undelivered(
-                    Reason.INFRASTRUCTURE_FAILED,
-                    describe("", failure, activity).stored());
+            return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, describe("", failure, activity));
         } else if (DatabaseFailures.isTransient(kind)) {
             return Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, traced(blame, failure, activity));
         }
@@ -65,26 +63,25 @@ final class FailureOutcomes {
                     Reason.UNREADABLE,
                     traced("The search for receivers failed, and would fail again: ", failure, activity));
         }
-        String text = traced(blame, failure, activity);
+        ErrorText text = traced(blame, failure, activity);
         return kind == FailureKind.PERMANENT
                 ? Outcome.failedPermanently(text)
                 : Outcome.undelivered(Reason.PROCESS_FAILED, text);
     }
 
     /** Returns the error text of a failure whose message the plugin has written, and which needs no details. */
-    private static String messageOnly(Throwable failure) {
-        return ErrorText.storedWithoutDetails(String.valueOf(failure.getMessage()));
+    private static ErrorText messageOnly(Throwable failure) {
+        return ErrorText.withoutDetails(String.valueOf(failure.getMessage()));
     }
 
     /** Returns the error text with the failure's frames, unless a wrong option explains the failure. */
-    private static String traced(String blame, Throwable failure, @Nullable String activity) {
+    private static ErrorText traced(String blame, Throwable failure, @Nullable String activity) {
         return Causes.chain(failure).stream()
                 .filter(UnknownBeanException.class::isInstance)
                 .findFirst()
                 .map(unknown -> describe(blame + unknown.getMessage() + ": ", failure, activity))
                 .orElseGet(() ->
-                        describe(blame, failure, activity).withFramesOf(failure).withMessages(messages(failure)))
-                .stored();
+                        describe(blame, failure, activity).withFramesOf(failure).withMessages(messages(failure)));
     }
 
     /**

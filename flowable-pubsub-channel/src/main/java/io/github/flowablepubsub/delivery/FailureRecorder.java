@@ -43,10 +43,12 @@ final class FailureRecorder {
      * The error for a row that is marked {@code IN_WORK} but not locked. It is worded as a guess, because a rollback
      * releases the lock just as a crash does.
      */
-    private static final String PRESUMED_CRASH = ErrorText.storedWithoutDetails(
-            "A delivery attempt ended without a result. Its node may have died, stalled or lost the database");
+    // Stored format: the node whose attempt has failed reads this back from LAST_ERROR_. Never reword.
+    private static final String PRESUMED_CRASH =
+            "A delivery attempt ended without a result. Its node may have died, stalled or lost the database";
 
-    private static final Outcome ABANDONED = Outcome.undelivered(Reason.IN_WORK, PRESUMED_CRASH);
+    private static final Outcome ABANDONED =
+            Outcome.undelivered(Reason.IN_WORK, ErrorText.withoutDetails(PRESUMED_CRASH));
 
     private final DeliveryContext context;
 
@@ -130,8 +132,7 @@ final class FailureRecorder {
                 .failingSince(read.failedSince())
                 .withWaitTimes(read.waiting());
         return stored != null
-                && ErrorText.parse(stored.reason(), stored.error())
-                        .equals(ErrorText.parse(stored.reason(), PRESUMED_CRASH))
+                && PRESUMED_CRASH.equals(Reason.withoutPayload(stored.reason(), stored.error()))
                 && session.inbox().change(current.seen(), read.attempts(), asRead, null, 0) == 1;
     }
 

@@ -107,7 +107,7 @@ public final class Rekeying {
      */
     private static Result withoutNewKeys(ReadResult reading) {
         return reading instanceof ReadResult.Unreadable unreadable
-                ? new Rejected(RowChange.parked(Reason.UNREADABLE, unreadable.error()))
+                ? new Rejected(RowChange.parked(Reason.UNREADABLE, unreadable.problem()))
                 : new Unchanged(reading instanceof ReadResult.UnknownEvent unknown ? unknown : null);
     }
 

@@ -15,15 +15,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message's error text, split into a summary, details and stack frames. The column {@code LAST_ERROR_} stores the
- * frames and the summary, then a separator, and then the details.
+ * frames and the summary, then a separator, and then the details. Code passes this value on. It prints the value only
+ * for that column, and parses only what a row holds.
  *
  * @param summary never quotes the message body, so every operator may read it
- * @param details may quote the message body
+ * @param details may quote the message body; empty or {@link #NO_DETAILS} if there are none
  * @param frames where the failure was thrown, as {@link StackFrames} prints it; empty if unknown. Every operator may
  *     read them, but one-line texts omit them
+ * @param framesAt the index in the summary at which the stored form has the frames
  */
 @Internal
-public record ErrorText(String summary, String details, String frames) {
+public record ErrorText(String summary, String details, String frames, int framesAt) {
 
     // Stored format: the texts below are read back from LAST_ERROR_. Never reword.
 
@@ -68,7 +70,31 @@ public record ErrorText(String summary, String details, String frames) {
     private static final int MIN_MESSAGE = 20;
 
     public ErrorText(String summary, String details) {
-        this(summary, details, "");
+        this(summary, details, "", 0);
+    }
+
+    /** Creates a text that every operator may read. It must not quote the message body. */
+    public static ErrorText of(String summary) {
+        return new ErrorText(summary, "");
+    }
+
+    /** Creates a text without a summary, which is hidden like the message body. */
+    public static ErrorText ofDetails(String details) {
+        return new ErrorText("", details);
+    }
+
+    /** Returns this text with a prefix, which must not quote the message body. It is stored before the frames. */
+    public ErrorText withPrefix(String prefix) {
+        return new ErrorText(prefix + summary, details, frames, prefix.length() + framesAt);
+    }
+
+    /** Returns this text with a longer summary. The suffix must not quote the message body. */
+    public ErrorText withSuffix(String suffix) {
+        return new ErrorText(summary + suffix, details, frames, framesAt);
+    }
+
+    public ErrorText withDetails(String other) {
+        return new ErrorText(summary, other, frames, framesAt);
     }
 
     /** Returns this text with the failure's frames. They never displace the summary, and yield to long details. */
@@ -76,7 +102,10 @@ public record ErrorText(String summary, String details, String frames) {
         int free = ROOM - summary.length();
         int length = Ints.min(StackFrames.MAX_LENGTH, free, Math.max(MIN_FRAMES, free - details.length()));
         return new ErrorText(
-                summary, details, StackFrames.of(failure, length - BEFORE_FRAMES.length() - AFTER_FRAMES.length()));
+                summary,
+                details,
+                StackFrames.of(failure, length - BEFORE_FRAMES.length() - AFTER_FRAMES.length()),
+                framesAt);
     }
 
     /**
@@ -99,12 +128,12 @@ public record ErrorText(String summary, String details, String frames) {
         for (String message : messages) {
             joined.add(Texts.storable(message, limit));
         }
-        return new ErrorText(summary, joined.toString(), frames);
+        return withDetails(joined.toString());
     }
 
-    /** Returns the stored form of an error that has only a summary, which must not quote the message body. */
-    public static String storedWithoutDetails(String summary) {
-        return summary + SEPARATOR + NO_DETAILS;
+    /** Creates the text of a failure that has no details. The summary must not quote the message body. */
+    public static ErrorText withoutDetails(String summary) {
+        return new ErrorText(summary, NO_DETAILS);
     }
 
     /** Creates the text for a message that was delivered, but deserves an operator's attention. */
@@ -132,7 +161,8 @@ public record ErrorText(String summary, String details, String frames) {
                         .matcher(block.replaceFirst(""))
                         .replaceAll(iso -> DurationText.of(Duration.parse(iso.group()))),
                 stored.details.equals(NO_DETAILS) ? "" : stored.details,
-                frames);
+                frames,
+                0);
     }
 
     /** Returns a stored error as it is, but without its frames. */
@@ -170,15 +200,52 @@ public record ErrorText(String summary, String details, String frames) {
 
     /** Returns summary and details as one text for a reader who may see the body. */
     public String whole() {
-        return summary.isEmpty() || details.isEmpty() ? summary + details : summary + ": " + details;
+        if (!hasDetails()) {
+            return summary;
+        }
+        return summary.isEmpty() ? details : summary + ": " + details;
     }
 
+    /** Returns the summary, followed by a reference to the row's {@code LAST_ERROR_} if there are details. */
+    public String reported(long row) {
+        if (!hasDetails()) {
+            return summary.isEmpty() ? "no error is known" : summary;
+        }
+        return (summary.isEmpty() ? "" : summary + ". ") + "The rest may quote the message: see LAST_ERROR_ of row "
+                + row;
+    }
+
+    private boolean hasDetails() {
+        return !details.isEmpty() && !details.equals(NO_DETAILS);
+    }
+
+    /**
+     * Returns the stored form for a row with the given reason. Under a reason whose errors never quote the body, every
+     * operator may read the whole column, so the details are left out.
+     */
+    public String stored(@Nullable Reason reason) {
+        if (reason != null && !reason.mayQuoteBody()) {
+            return withFrames();
+        }
+        // A text without a separator counts as details. Details that quote a separator need a real one before them.
+        boolean onlyDetails =
+                storedSummary().isEmpty() && split(null, details).details.equals(details);
+        return onlyDetails ? details : stored();
+    }
+
+    /** Returns the stored form with the separator, for a row whose reason allows details. */
     public String stored() {
         return storedSummary() + SEPARATOR + details;
     }
 
     /** Returns the stored form of the parts that every operator may read: the frames and the summary. */
     public String storedSummary() {
-        return (frames.isEmpty() ? "" : BEFORE_FRAMES + frames + AFTER_FRAMES) + summary.replace("‖", "||");
+        return withFrames().replace("‖", "||");
+    }
+
+    private String withFrames() {
+        return frames.isEmpty()
+                ? summary
+                : summary.substring(0, framesAt) + BEFORE_FRAMES + frames + AFTER_FRAMES + summary.substring(framesAt);
     }
 }

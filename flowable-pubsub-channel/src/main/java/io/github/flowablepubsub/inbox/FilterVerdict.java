@@ -26,9 +26,8 @@ public final class FilterVerdict {
      *
      * @param condition the condition of {@code eventFilter} that the message fails; null if a bean dropped it
      */
-    public static String error(@Nullable String condition) {
-        return new ErrorText(condition == null ? BY_BEAN : BY_CONDITION + Texts.storable(condition, MAX_CONDITION), "")
-                .stored();
+    public static ErrorText error(@Nullable String condition) {
+        return ErrorText.of(condition == null ? BY_BEAN : BY_CONDITION + Texts.storable(condition, MAX_CONDITION));
     }
 
     /**

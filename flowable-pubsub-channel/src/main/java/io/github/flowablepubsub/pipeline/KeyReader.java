@@ -6,6 +6,7 @@ import io.github.flowablepubsub.channel.ChannelOptions;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Keys;
@@ -115,7 +116,11 @@ public final class KeyReader {
 
     /** Returns only the keys that can be derived without reading the message's body. */
     public Result unread(RegisteredChannel channel, Incoming message, String pubsubOrderingKey) {
-        return result(channel, message, pubsubOrderingKey, filtered != null ? filtered : new ReadResult.Unreadable(""));
+        return result(
+                channel,
+                message,
+                pubsubOrderingKey,
+                filtered != null ? filtered : new ReadResult.Unreadable(ErrorText.of("")));
     }
 
     private Result result(RegisteredChannel channel, Incoming message, String pubsubOrderingKey, ReadResult reading) {

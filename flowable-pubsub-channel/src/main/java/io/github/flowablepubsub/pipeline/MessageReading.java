@@ -320,7 +320,7 @@ final class MessageReading {
         String tenantId = firstReadable(sources, source -> Strings.nullToEmpty(source.tenantId()))
                 .orElse(null);
         if (key == null) {
-            return new ReadResult.Unreadable(unreadable.error(), Strings.nullToEmpty(tenantId), null);
+            return new ReadResult.Unreadable(unreadable.problem(), Strings.nullToEmpty(tenantId), null);
         }
         // Read no correlation key if the tenant is unknown: the key could match another tenant's instance.
         EventDefinitions.Known definition = tenantId == null
@@ -336,7 +336,7 @@ final class MessageReading {
         EventInstance event = new EventInstanceImpl(key, keys, Strings.nullToEmpty(tenantId));
         MetadataFields metadata = new MetadataFields(definitions, config, message);
         return new ReadResult.Unreadable(
-                unreadable.error(),
+                unreadable.problem(),
                 Strings.nullToEmpty(tenantId),
                 definition == null
                         ? event

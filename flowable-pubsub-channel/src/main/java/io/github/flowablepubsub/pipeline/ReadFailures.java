@@ -71,6 +71,6 @@ final class ReadFailures {
                 details.isEmpty() ? ErrorText.NO_DETAILS : Texts.storable(details, MAX_TEXT));
         log.debug("Failure while a message was read", failure);
         // The frames of the plugin's own parsers would only distract from a summary that names the cause and the fix.
-        return new ReadResult.Unreadable((unexplained ? error.withFramesOf(failure) : error).stored());
+        return new ReadResult.Unreadable(unexplained ? error.withFramesOf(failure) : error);
     }
 }

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.ErrorText;
 import java.util.List;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.jspecify.annotations.Nullable;
@@ -41,15 +42,18 @@ public sealed interface ReadResult {
     /**
      * The message's body, its event key or a field can't be read.
      *
-     * @param error the cause and the fix, which quote no values, then the separator {@code Reason.MESSAGES}, then
-     *     exception texts that may quote the body
+     * @param problem has the cause and the fix as its summary, and the exception texts as its details
      * @param tenantId empty if the message has no tenant, or the tenant can't be read
      * @param event a partial event with only the readable correlation parameters; null if the event key is unreadable
      */
-    record Unreadable(String error, String tenantId, @Nullable EventInstance event) implements ReadResult {
+    record Unreadable(ErrorText problem, String tenantId, @Nullable EventInstance event) implements ReadResult {
         /** Creates the result for a message of which nothing can be read. */
-        public Unreadable(String error) {
-            this(error, "", null);
+        public Unreadable(ErrorText problem) {
+            this(problem, "", null);
+        }
+
+        public String error() {
+            return problem.stored();
         }
     }
 }

@@ -4,6 +4,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -84,11 +85,13 @@ public final class MessageStore {
          */
         public @Nullable RowChange rejection() {
             if (fresh.isEmpty()) {
-                return RowChange.discarded(null, "Duplicate of message " + duplicateIds.get(0));
+                return RowChange.discarded(null, ErrorText.ofDetails("Duplicate of message " + duplicateIds.get(0)));
             }
             NewMessage keyed = fresh.get(0);
             Reason conflict = keyed.reason();
-            return conflict == null ? null : RowChange.parked(conflict, keyed.error());
+            return conflict == null
+                    ? null
+                    : RowChange.parked(conflict, ErrorText.parse(conflict.name(), keyed.error()));
         }
     }
 

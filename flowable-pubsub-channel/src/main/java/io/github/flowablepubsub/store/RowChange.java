@@ -4,6 +4,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.support.Texts;
 import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +27,14 @@ public record RowChange(
         @Nullable OffsetDateTime nextAttempt,
         @Nullable OffsetDateTime expiresAt,
         @Nullable OffsetDateTime failedSince,
-        @Nullable String error,
+        @Nullable ErrorText error,
         @Nullable WaitTimes waiting,
         boolean raisesAlert,
         @Nullable MatchKeys awaited,
         Triggered triggered) {
+
+    /** The maximum length of an error text, which fits the column on every database. */
+    private static final int MAX_ERROR = 2000;
 
     /**
      * When a row began to wait and when its long wait raised an alert. Attempts that find no receiver, a suspended
@@ -46,6 +50,11 @@ public record RowChange(
                 MessageState.DONE, null, null, null, null, null, null, /* raisesAlert= */ false, null, receivers);
     }
 
+    /** Returns the value for {@code LAST_ERROR_}; null keeps the current value. */
+    public @Nullable String storedError() {
+        return error == null ? null : Texts.storable(error.stored(reason), MAX_ERROR);
+    }
+
     boolean isDelivered() {
         return equals(delivered(triggered));
     }
@@ -55,11 +64,11 @@ public record RowChange(
         return of(MessageState.DONE, reason, null, null, null);
     }
 
-    public static RowChange discarded(@Nullable Reason reason, @Nullable String error) {
+    public static RowChange discarded(@Nullable Reason reason, @Nullable ErrorText error) {
         return of(MessageState.DISCARDED, reason, null, null, error);
     }
 
-    public static RowChange parked(Reason reason, @Nullable String error) {
+    public static RowChange parked(Reason reason, @Nullable ErrorText error) {
         return of(MessageState.PARKED, reason, null, null, error);
     }
 
@@ -67,7 +76,7 @@ public record RowChange(
             Reason reason,
             @Nullable OffsetDateTime nextAttempt,
             @Nullable OffsetDateTime expiresAt,
-            @Nullable String error) {
+            @Nullable ErrorText error) {
         return of(MessageState.WAITING, reason, nextAttempt, expiresAt, error);
     }
 
@@ -75,7 +84,7 @@ public record RowChange(
             @Nullable Reason reason,
             @Nullable OffsetDateTime nextAttempt,
             @Nullable OffsetDateTime expiresAt,
-            @Nullable String error) {
+            @Nullable ErrorText error) {
         return of(MessageState.OPEN, reason, nextAttempt, expiresAt, error);
     }
 
@@ -84,7 +93,7 @@ public record RowChange(
             @Nullable Reason reason,
             @Nullable OffsetDateTime nextAttempt,
             @Nullable OffsetDateTime expiresAt,
-            @Nullable String error) {
+            @Nullable ErrorText error) {
         return new RowChange(
                 state,
                 reason,
@@ -103,7 +112,7 @@ public record RowChange(
                 state, reason, nextAttempt, expiresAt, time, error, waiting, raisesAlert, awaited, triggered);
     }
 
-    public RowChange withError(String text) {
+    public RowChange withError(ErrorText text) {
         return new RowChange(
                 state, reason, nextAttempt, expiresAt, failedSince, text, waiting, raisesAlert, awaited, triggered);
     }
@@ -112,9 +121,7 @@ public record RowChange(
      * Returns a copy that stores a warning from reading the message, if there is one and the new state is {@code DONE}.
      */
     public RowChange withNote(@Nullable String note) {
-        return note != null && state == MessageState.DONE
-                ? withError(ErrorText.ofNote(note).stored())
-                : this;
+        return note != null && state == MessageState.DONE ? withError(ErrorText.ofNote(note)) : this;
     }
 
     public RowChange withNextAttempt(OffsetDateTime time) {

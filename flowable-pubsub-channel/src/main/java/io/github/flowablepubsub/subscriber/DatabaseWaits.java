@@ -3,7 +3,6 @@ package io.github.flowablepubsub.subscriber;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ErrorText;
-import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.LogLimit;
@@ -101,11 +100,10 @@ final class DatabaseWaits {
         /**
          * Pauses before retrying a message whose failure affects no other message. The consumer keeps pulling.
          *
-         * @param error the error text, in the format of an inbox row's error column
          * @param threadNeeded whether other messages may be waiting for this thread
          * @return false if the caller must nack the message, because the timeout has passed or its thread is needed
          */
-        boolean retryAlone(@Nullable String error, BooleanSupplier threadNeeded) {
+        boolean retryAlone(ErrorText error, BooleanSupplier threadNeeded) {
             close();
             BooleanSupplier over =
                     () -> isOverdue() || (elapsed().compareTo(BACKOFF.initial()) > 0 && threadNeeded.getAsBoolean());
@@ -113,12 +111,11 @@ final class DatabaseWaits {
                 return false;
             }
             if (messageLogLimit.allows(channel)) {
-                ErrorText text = ErrorText.parse(Reason.INFRASTRUCTURE_FAILED.name(), error);
                 log.warn(
                         "A message of channel {} failed, and is held and retried: {}{}",
                         channel,
-                        Texts.printable(text.summary()),
-                        text.frames());
+                        Texts.printable(error.summary()),
+                        error.frames());
             }
             sleep(BACKOFF.delayAfter(elapsed()), () -> over.getAsBoolean() || cancelled.getAsBoolean());
             return true;

@@ -343,7 +343,7 @@
                 NEXT_ATTEMPT_) end,
             EXPIRES_AT_ = <include refid="pubsub.instant"><property name="parameter" value="change.expiresAt"/></include>,
             FAILED_SINCE_ = <include refid="pubsub.instant"><property name="parameter" value="change.failedSince"/></include>,
-            LAST_ERROR_ = coalesce(#{change.error,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForError}, LAST_ERROR_),
+            LAST_ERROR_ = coalesce(#{change.storedError,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForError}, LAST_ERROR_),
             INSTANCE_ID_ = #{change.triggered.firstInstance,javaType=string,jdbcType=VARCHAR},
             TRIGGERED_ = #{change.triggered.json,javaType=string,jdbcType=VARCHAR},
             WAITING_SINCE_ = <include refid="pubsub.instant"><property name="parameter" value="change.waiting.since"/></include>,

@@ -70,6 +70,10 @@ class StalledNodeTest {
             return "PROCESS_FAILED".equals(first(slow).reason());
         });
         assertThat(sinceFailure.elapsed()).as("the grace period").isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+        assertThat(first(slow).error())
+                .as("the stored phrase by which a node of any release recognizes the presumed crash")
+                .isEqualTo("A delivery attempt ended without a result. Its node may have died, stalled or lost the"
+                        + " database ‖ none");
         stall.countDown();
 
         await().untilAsserted(() -> assertThat(first(slow).error()).contains("the ledger is busy"));

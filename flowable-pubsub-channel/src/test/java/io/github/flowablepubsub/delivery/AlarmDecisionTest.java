@@ -6,6 +6,7 @@ import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.delivery.Decision.Facts;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.MatchKeys;
@@ -27,7 +28,7 @@ class AlarmDecisionTest {
     private static final Outcome NO_MATCH = Outcome.noMatch("event e", new MatchKeys("e", Set.of()));
     private static final Outcome UNKNOWN = Outcome.unknownEvent("e", "");
     private static final Outcome SUSPENDED =
-            Outcome.undelivered(Reason.SUSPENDED, "suspended", new MatchKeys("e", Set.of()));
+            Outcome.undelivered(Reason.SUSPENDED, ErrorText.of("suspended"), new MatchKeys("e", Set.of()));
 
     private static RowChange decide(Outcome outcome, int attempts, @Nullable WaitTimes waiting, Duration alarmAfter) {
         ChannelPolicy policy = DecisionTest.policy(Map.of("policy.buffer.alarmAfter", alarmAfter));
@@ -85,10 +86,10 @@ class AlarmDecisionTest {
     @Test
     void aMessagesWaitingTimeIsResetByADeliveryOrProcessFailureButNotByAnInfrastructureFailure() {
         WaitTimes since = new WaitTimes(NOW.minusMinutes(9), null);
-        assertThat(decide(Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, "down"), since)
+        assertThat(decide(Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, ErrorText.of("down")), since)
                         .waiting())
                 .isEqualTo(since);
-        assertThat(decide(Outcome.undelivered(Reason.PROCESS_FAILED, "boom"), since)
+        assertThat(decide(Outcome.undelivered(Reason.PROCESS_FAILED, ErrorText.of("boom")), since)
                         .waiting())
                 .isNull();
         assertThat(decide(new Outcome.Delivered(Triggered.NONE), since).waiting())

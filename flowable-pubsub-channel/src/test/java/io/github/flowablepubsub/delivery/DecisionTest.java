@@ -9,6 +9,7 @@ import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
 import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.delivery.Decision.Facts;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxRow;
@@ -102,14 +103,23 @@ class DecisionTest {
         return Stream.of(
                 Arguments.of(new Outcome.Delivered(Triggered.NONE), MessageState.DONE, null),
                 Arguments.of(
-                        Outcome.undelivered(Reason.UNIQUE_INSTANCE_EXISTS, ""),
+                        Outcome.undelivered(Reason.UNIQUE_INSTANCE_EXISTS, ErrorText.of("")),
                         MessageState.DONE,
                         Reason.UNIQUE_INSTANCE_EXISTS),
-                Arguments.of(Outcome.undelivered(Reason.FILTERED, ""), MessageState.DISCARDED, Reason.FILTERED),
-                Arguments.of(Outcome.undelivered(Reason.AMBIGUOUS, "two"), MessageState.PARKED, Reason.AMBIGUOUS),
-                Arguments.of(Outcome.undelivered(Reason.UNREADABLE, "bad"), MessageState.PARKED, Reason.UNREADABLE),
                 Arguments.of(
-                        Outcome.undelivered(Reason.NO_CORRELATION_VALUE, "a"),
+                        Outcome.undelivered(Reason.FILTERED, ErrorText.of("")),
+                        MessageState.DISCARDED,
+                        Reason.FILTERED),
+                Arguments.of(
+                        Outcome.undelivered(Reason.AMBIGUOUS, ErrorText.of("two")),
+                        MessageState.PARKED,
+                        Reason.AMBIGUOUS),
+                Arguments.of(
+                        Outcome.undelivered(Reason.UNREADABLE, ErrorText.of("bad")),
+                        MessageState.PARKED,
+                        Reason.UNREADABLE),
+                Arguments.of(
+                        Outcome.undelivered(Reason.NO_CORRELATION_VALUE, ErrorText.of("a")),
                         MessageState.PARKED,
                         Reason.NO_CORRELATION_VALUE),
                 Arguments.of(Outcome.noMatch("event e", null), MessageState.PARKED, Reason.NO_MATCH));
@@ -129,9 +139,9 @@ class DecisionTest {
     void theErrorSaysWhetherTheEventDefinitionOrTheReceiverIsMissing() {
         Facts facts = facts(1, NOW, null);
         assertThat(Decision.decide(Outcome.noMatch("event e", null), facts, POLICY)
-                        .error())
+                        .storedError())
                 .startsWith("No subscription for event e that matches; its time to live");
-        assertThat(Decision.decide(Outcome.unknownEvent("e", ""), facts, POLICY).error())
+        assertThat(Decision.decide(Outcome.unknownEvent("e", ""), facts, POLICY).storedError())
                 .startsWith("The event registry has no event definition with key e; its time to live")
                 .doesNotContain("KNOWN");
     }
@@ -144,7 +154,7 @@ class DecisionTest {
                                 Reason.NO_MATCH,
                                 NOW.plusHours(1),
                                 NOW.plusDays(7),
-                                "No subscription for event e that matches")
+                                ErrorText.of("No subscription for event e that matches"))
                         .withWaitTimes(new WaitTimes(NOW, null))
                         .awaiting(NO_MATCH.awaited()));
     }
@@ -161,7 +171,7 @@ class DecisionTest {
         RowChange change = Decision.decide(NO_MATCH, facts(1, NOW, null), POLICY);
         assertThat(change.state()).isEqualTo(MessageState.PARKED);
         assertThat(change.reason()).isEqualTo(Reason.NO_MATCH);
-        assertThat(change.error()).contains("7 days");
+        assertThat(change.storedError()).contains("7 days");
     }
 
     @Test
@@ -175,9 +185,9 @@ class DecisionTest {
         TimeToLive channels = new TimeToLive(Duration.ofDays(1), "its attribute does not count");
         RowChange waits = Decision.decide(NO_MATCH, facts(0, null, null, channels), POLICY);
         assertThat(waits.expiresAt()).isEqualTo(NOW.plusDays(1));
-        assertThat(waits.error()).endsWith("that matches; its attribute does not count");
+        assertThat(waits.storedError()).endsWith("that matches; its attribute does not count");
         RowChange parked = Decision.decide(Outcome.noMatch("event e", null), facts(1, NOW, null, channels), POLICY);
-        assertThat(parked.error()).endsWith("; its attribute does not count. KNOWN");
+        assertThat(parked.storedError()).endsWith("; its attribute does not count. KNOWN");
     }
 
     @Test
@@ -187,7 +197,7 @@ class DecisionTest {
         RowChange change = Decision.decide(NO_MATCH, over, policy);
         assertThat(change.state()).isEqualTo(MessageState.DISCARDED);
         assertThat(change.reason()).isEqualTo(Reason.NO_MATCH);
-        assertThat(change.error()).contains("7 days");
+        assertThat(change.storedError()).contains("7 days");
         assertThat(Decision.decide(Outcome.noMatch("event e", null), over, policy)
                         .state())
                 .isEqualTo(MessageState.DISCARDED);
@@ -195,7 +205,7 @@ class DecisionTest {
                 .isEqualTo(MessageState.DISCARDED);
         assertThat(Decision.decide(Outcome.unknownEvent("e", ""), over, policy).state())
                 .isEqualTo(MessageState.DISCARDED);
-        assertThat(Decision.decide(Outcome.undelivered(Reason.AMBIGUOUS, "two"), over, policy)
+        assertThat(Decision.decide(Outcome.undelivered(Reason.AMBIGUOUS, ErrorText.of("two")), over, policy)
                         .state())
                 .as("never discarded")
                 .isEqualTo(MessageState.PARKED);
@@ -203,7 +213,7 @@ class DecisionTest {
 
     @Test
     void aProcessFailureIsRetriedWithBackoffUntilGiveUpAfter() {
-        Outcome failed = Outcome.undelivered(Reason.PROCESS_FAILED, "boom");
+        Outcome failed = Outcome.undelivered(Reason.PROCESS_FAILED, ErrorText.of("boom"));
         RowChange first = Decision.decide(failed, facts(0, null, null), POLICY);
         assertThat(first.state()).isEqualTo(MessageState.OPEN);
         assertThat(first.failedSince()).isEqualTo(NOW);
@@ -219,11 +229,12 @@ class DecisionTest {
     /** Even an expired message keeps waiting, because it has found its receiver. */
     @Test
     void aMessageForASuspendedReceiverWaitsWithoutExpiry() {
-        Outcome.Undelivered suspended =
-                Outcome.undelivered(Reason.SUSPENDED, "instance 1 is suspended", new MatchKeys("e", Set.of("c")));
+        Outcome.Undelivered suspended = Outcome.undelivered(
+                Reason.SUSPENDED, ErrorText.of("instance 1 is suspended"), new MatchKeys("e", Set.of("c")));
         for (Facts facts : Set.of(facts(0, null, null), facts(9, NOW.minusDays(1), NOW.minusDays(2)))) {
             assertThat(Decision.decide(suspended, facts, POLICY))
-                    .isEqualTo(RowChange.waiting(Reason.SUSPENDED, NOW.plusHours(1), null, "instance 1 is suspended")
+                    .isEqualTo(RowChange.waiting(
+                                    Reason.SUSPENDED, NOW.plusHours(1), null, ErrorText.of("instance 1 is suspended"))
                             .withWaitTimes(new WaitTimes(NOW, null))
                             .awaiting(suspended.awaited()));
         }
@@ -244,7 +255,7 @@ class DecisionTest {
 
     @Test
     void anInfrastructureFailureIsRetriedWithoutLimit() {
-        Outcome failed = Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, "down");
+        Outcome failed = Outcome.undelivered(Reason.INFRASTRUCTURE_FAILED, ErrorText.of("down"));
         RowChange change = Decision.decide(failed, facts(100_000, NOW.minusDays(9), NOW.minusDays(9)), POLICY);
         assertThat(change.state()).isEqualTo(MessageState.OPEN);
         assertThat(change.nextAttempt()).isEqualTo(NOW.plusMinutes(5));
@@ -259,10 +270,24 @@ class DecisionTest {
     }
 
     @Test
+    void thePrefixOfAnErrorIsStoredBeforeItsFrames() {
+        ErrorText error = new ErrorText("a.Failure", "secret", "\n\tat a.B.c(B.java:1)", 0);
+
+        RowChange change = Decision.decide(Outcome.failedPermanently(error), facts(0, null, null), POLICY);
+
+        assertThat(change.storedError())
+                .isEqualTo("Not retried, because the failure is permanent: Stack trace:\n\tat a.B.c(B.java:1)"
+                        + "\nError: a.Failure ‖ secret");
+    }
+
+    @Test
     void aLongErrorTextIsTruncatedToFitItsDatabaseColumn() {
         String long3000 = "x".repeat(3000);
-        assertThat(Decision.decide(Outcome.undelivered(Reason.AMBIGUOUS, long3000), facts(0, null, null), POLICY)
-                        .error())
+        assertThat(Decision.decide(
+                                Outcome.undelivered(Reason.AMBIGUOUS, ErrorText.of(long3000)),
+                                facts(0, null, null),
+                                POLICY)
+                        .storedError())
                 .hasSize(2000);
     }
 }

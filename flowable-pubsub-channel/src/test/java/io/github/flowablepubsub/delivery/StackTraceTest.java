@@ -197,7 +197,8 @@ class StackTraceTest {
     @Test
     void aLongDiscardReasonDisplacesTheFrames_notTheRootCause() {
         InboxMessage message = parked("");
-        String error = new ErrorText("a.Failure", "d".repeat(800) + "; No account", "\n\tat a.B.c(B.java:1)".repeat(45))
+        String error = new ErrorText(
+                        "a.Failure", "d".repeat(800) + "; No account", "\n\tat a.B.c(B.java:1)".repeat(45), 0)
                 .stored();
         lab.inbox.sql("update FLW_PUBSUB_INBOX set LAST_ERROR_ = '" + error + "' where ID_ = " + message.id());
 

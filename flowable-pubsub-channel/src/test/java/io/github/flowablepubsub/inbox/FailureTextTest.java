@@ -27,7 +27,7 @@ class FailureTextTest {
     void aFailureWithoutDetailsIsWrittenAndParsedInAFixedFormat() {
         String stored = "The node died ‖ none";
 
-        assertThat(ErrorText.storedWithoutDetails("The node died")).isEqualTo(stored);
+        assertThat(ErrorText.withoutDetails("The node died").stored()).isEqualTo(stored);
         assertThat(ErrorText.parse("IN_WORK", stored)).isEqualTo(new ErrorText("The node died", ""));
     }
 }

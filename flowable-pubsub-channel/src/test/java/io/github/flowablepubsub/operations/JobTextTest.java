@@ -72,7 +72,7 @@ class JobTextTest {
     @ValueSource(booleans = {false, true})
     void onlyTheReportShowsTheFrames_toEveryReader(boolean showPayload) {
         String frame = "at com.shop." + "billing.".repeat(12) + "Billing.book(Billing.java:42)";
-        String error = new ErrorText("a.Failure", "secret", "\n\t" + frame).stored();
+        String error = new ErrorText("a.Failure", "secret", "\n\t" + frame, 0).stored();
 
         JobText text = text("PROCESS_FAILED", error, "{}", null, showPayload);
 

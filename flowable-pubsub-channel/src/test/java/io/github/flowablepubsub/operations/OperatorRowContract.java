@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.FilterVerdict;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
@@ -70,7 +71,7 @@ public interface OperatorRowContract {
         fixture()
                 .inbox
                 .sql("update FLW_PUBSUB_INBOX set REASON_ = 'FILTERED', LAST_ERROR_ = '"
-                        + FilterVerdict.error(condition) + "'" + more + " where ID_ = " + row);
+                        + FilterVerdict.error(condition).stored() + "'" + more + " where ID_ = " + row);
         return row;
     }
 
@@ -195,8 +196,8 @@ public interface OperatorRowContract {
     }
 
     private int changed(Seen seen) {
-        RowChange open = RowChange.open(null, seen.nextAttempt(), null, "e");
-        RowChange discard = RowChange.discarded(null, "e");
+        RowChange open = RowChange.open(null, seen.nextAttempt(), null, ErrorText.ofDetails("e"));
+        RowChange discard = RowChange.discarded(null, ErrorText.ofDetails("e"));
         return fixture()
                 .call(session -> session.inbox().change(seen, 1, open, "erika", 0)
                         + session.inbox().change(seen, 1, discard, "erika", 0));

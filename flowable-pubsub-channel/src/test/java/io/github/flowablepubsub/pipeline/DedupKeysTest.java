@@ -3,6 +3,7 @@ package io.github.flowablepubsub.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.channel.KeySource;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Keys;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,9 @@ class DedupKeysTest {
     @Test
     void aMessageWithoutAReadableEventGetsADeduplicationKeyOnlyFromAnAttribute() {
         for (ReadResult reading : List.of(
-                new ReadResult.Unreadable("x"), new ReadResult.UnknownEvent("e", ""), new ReadResult.Filtered())) {
+                new ReadResult.Unreadable(ErrorText.of("x")),
+                new ReadResult.UnknownEvent("e", ""),
+                new ReadResult.Filtered())) {
             assertThat(key("attribute:eventId", reading)).isEqualTo("E-1");
             assertThat(key("payload:orderId", reading)).isNull();
             assertThat(key("correlationKey", reading)).isNull();

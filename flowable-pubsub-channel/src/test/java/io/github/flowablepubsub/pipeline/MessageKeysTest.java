@@ -3,6 +3,7 @@ package io.github.flowablepubsub.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.channel.KeySource;
+import io.github.flowablepubsub.inbox.ErrorText;
 import java.util.List;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
@@ -45,7 +46,7 @@ class MessageKeysTest {
         assertThat(keys("", "7", order, "k").orderKey()).isEqualTo("k");
         assertThat(keys("a", "7", order, "k").orderKey()).as("of all tenants").isEqualTo("k");
         assertThat(keys("", "7", order, "").orderKey()).as("without one").isEqualTo("#17");
-        ReadResult unreadable = new ReadResult.Unreadable("not JSON");
+        ReadResult unreadable = new ReadResult.Unreadable(ErrorText.of("not JSON"));
         assertThat(MessageKeys.of(unreadable, "17", KeySource.parse(order), "k").orderKey())
                 .isEqualTo("k");
         assertThat(MessageKeys.of(unreadable, "17", KeySource.parse(order), "").orderKey())

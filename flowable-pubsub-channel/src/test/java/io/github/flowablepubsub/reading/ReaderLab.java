@@ -193,7 +193,7 @@ public final class ReaderLab implements AutoCloseable {
          */
         String problem() {
             assertThat(reading).isInstanceOf(ReadResult.Unreadable.class);
-            String error = ((ReadResult.Unreadable) reading).error();
+            String error = ((ReadResult.Unreadable) reading).problem().stored();
             return error.substring(0, error.indexOf(Reason.MESSAGES));
         }
 

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -215,8 +216,9 @@ interface ColumnContract {
         ChannelId channel = fixture().newChannel();
         fixture().store(channel, List.of(InboxFixture.message(channel, "1", "key")));
         InboxRow row = fixture().head(channel, "key");
-        String error = "😀\\'".repeat(1000);
-        RowChange failed = RowChange.open(Reason.INFRASTRUCTURE_FAILED, InboxFixture.NOON, null, error)
+        String error = "😀\\'".repeat(500); // the longest error that a change stores
+        RowChange failed = RowChange.open(
+                        Reason.INFRASTRUCTURE_FAILED, InboxFixture.NOON, null, ErrorText.ofDetails(error))
                 .failingSince(InboxFixture.NOON);
         fixture().call(session -> InboxFixture.change(session, row.id(), 0, failed));
         RowChange waiting = RowChange.waiting(Reason.NO_MATCH, null, InboxFixture.NOON, null);

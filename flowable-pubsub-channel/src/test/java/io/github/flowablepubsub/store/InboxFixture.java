@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
@@ -172,7 +173,7 @@ public final class InboxFixture implements AutoCloseable {
     public long waiting(ChannelId channel, String id, String event, @Nullable OffsetDateTime expiresAt) {
         long row = stored(channel, id, id, event);
         OffsetDateTime nextAttempt = NOON.plusYears(10);
-        RowChange change = RowChange.waiting(Reason.NO_MATCH, nextAttempt, expiresAt, "no subscription");
+        RowChange change = RowChange.waiting(Reason.NO_MATCH, nextAttempt, expiresAt, ErrorText.of("no subscription"));
         if (call(session -> change(session, row, 0, change)) != 1) {
             throw new IllegalStateException("Row " + row + " is not as it was stored");
         }

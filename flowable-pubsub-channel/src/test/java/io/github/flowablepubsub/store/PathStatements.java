@@ -3,6 +3,7 @@ package io.github.flowablepubsub.store;
 import static io.github.flowablepubsub.store.InboxFixture.NOON;
 
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
@@ -113,7 +114,7 @@ final class PathStatements {
         InboxRow row = Objects.requireNonNull(inbox.oldestOpen(backlog.lane(Kind.DUE)));
         InboxRow busy = Objects.requireNonNull(inbox.oldestOpen(backlog.lane(Kind.BUSY)));
         Seen seen = row.seen();
-        RowChange waiting = RowChange.waiting(Reason.NO_MATCH, NOON, null, "no subscription");
+        RowChange waiting = RowChange.waiting(Reason.NO_MATCH, NOON, null, ErrorText.of("no subscription"));
         calls.put("message", () -> operators.message(seen.id()));
         calls.put("content", () -> operators.content(seen.id()));
         calls.put("mark", () -> inbox.mark(backlog.ids(Kind.DUE)));

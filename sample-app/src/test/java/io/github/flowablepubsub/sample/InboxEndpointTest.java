@@ -578,7 +578,7 @@ class InboxEndpointTest {
             app.getBean(JdbcTemplate.class)
                     .update(
                             "update FLW_PUBSUB_INBOX set STATE_ = 'DISCARDED', REASON_ = 'FILTERED', LAST_ERROR_ = ?",
-                            FilterVerdict.error("/a has no value"));
+                            FilterVerdict.error("/a has no value").stored());
             String request = "{\"channel\": \"*\", \"actor\": \"erika\"%s}";
 
             assertThat(ok(app, "/retry", request.formatted(""))).contains("\"done\":0");
