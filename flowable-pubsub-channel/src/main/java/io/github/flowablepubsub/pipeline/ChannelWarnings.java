@@ -10,6 +10,7 @@ import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.reading.FieldHint;
+import io.github.flowablepubsub.reading.FixTarget;
 import io.github.flowablepubsub.reading.PayloadReader;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Logs;
@@ -225,7 +226,7 @@ final class ChannelWarnings {
         });
     }
 
-    void checkDeduplicationAttribute(RegisteredChannel channel, Incoming message) {
+    void checkDeduplicationAttribute(RegisteredChannel channel, Incoming message, FixTarget target) {
         KeySource by = channel.options().deduplication();
         if (by.type() == KeySource.Type.ATTRIBUTE
                 && !message.attributes().containsKey(by.name())
@@ -237,8 +238,8 @@ final class ChannelWarnings {
                     channel,
                     message,
                     NOT_DEDUPLICATED,
-                    "attribute " + by.name() + " is absent" + similar
-                            + "; fix the publisher or policy.deduplication.key");
+                    "attribute " + by.name() + " is absent" + similar + "; fix the " + target
+                            + " or policy.deduplication.key");
         }
     }
 

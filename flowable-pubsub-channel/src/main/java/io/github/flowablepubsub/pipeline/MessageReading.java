@@ -14,6 +14,7 @@ import io.github.flowablepubsub.reading.CloudEvents;
 import io.github.flowablepubsub.reading.Decoder;
 import io.github.flowablepubsub.reading.FieldHint;
 import io.github.flowablepubsub.reading.FieldTypes;
+import io.github.flowablepubsub.reading.FixTarget;
 import io.github.flowablepubsub.reading.FlowableJson;
 import io.github.flowablepubsub.reading.JsonVariables;
 import io.github.flowablepubsub.reading.Limits;
@@ -46,12 +47,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageReading {
 
-    /** The collaborators that are needed to read any message. */
-    record Context(EventDefinitions definitions, DelegateExpressions beans, SchemaRevisions revisions) {}
+    /** The collaborators and settings that are needed to read any message. */
+    record Context(
+            EventDefinitions definitions, DelegateExpressions beans, SchemaRevisions revisions, FixTarget target) {}
 
     private final EventDefinitions definitions;
     private final DelegateExpressions beans;
     private final SchemaRevisions revisions;
+    private final FixTarget target;
     private final RegisteredChannel channel;
     private final ChannelConfig config;
     private final ChannelWarnings warn;
@@ -71,6 +74,7 @@ final class MessageReading {
         this.definitions = context.definitions();
         this.beans = context.beans();
         this.revisions = context.revisions();
+        this.target = context.target();
         this.channel = channel;
         this.config = channel.config();
         this.warn = warn;
@@ -94,7 +98,7 @@ final class MessageReading {
             }
             return events(channel.pipeline().run(channel.model(), new LazyEvent(message)), null, null);
         } catch (RuntimeException | StackOverflowError e) {
-            ReadResult.Unreadable unreadable = ReadFailures.unreadable(e);
+            ReadResult.Unreadable unreadable = ReadFailures.unreadable(e, target);
             return accepted ? withKeys(unreadable) : unreadable;
         }
     }
@@ -251,7 +255,8 @@ final class MessageReading {
                 new SectionsInEffect(config, event.getKey(), definitions, source.readsBothContentModes()),
                 source.sources(),
                 source.body(),
-                message.attributes());
+                message.attributes(),
+                target);
         fields.readHeaders(readHere);
         fields.read(
                 channelExtractor ? mapping::moves : readHere,
@@ -300,7 +305,7 @@ final class MessageReading {
         if (events.isEmpty()) {
             return new ReadResult.Filtered();
         }
-        warn.checkDeduplicationAttribute(channel, message);
+        warn.checkDeduplicationAttribute(channel, message, target);
         MetadataFields metadata = new MetadataFields(definitions, config, message);
         return new ReadResult.Events(
                 events.stream()

@@ -2,12 +2,14 @@ package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.reading.FixTarget;
 import io.github.flowablepubsub.reading.SchemaDecoder;
 import io.github.flowablepubsub.reading.UnreadableException;
 import io.github.flowablepubsub.support.LogLimit;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.model.EventPayload;
 import org.slf4j.Logger;
@@ -75,11 +77,11 @@ final class ProtobufChecks {
                 .filter(field -> !field.isHeader() && !field.isFullPayload())
                 .toList();
         String cause = "body is empty, or sets no field of the channel's Protobuf message type";
-        String fix = "Fix the publisher, or check schema.messageType";
+        Function<FixTarget, String> fix = target -> "Fix the " + target + ", or check schema.messageType";
         for (EventPayload field : ofBody) {
             if (field.isCorrelationParameter()) {
-                throw new UnreadableException(
-                        "The " + cause + ", so it lacks correlation parameter " + field.getName() + ". " + fix);
+                throw new UnreadableException(target -> "The " + cause + ", so it lacks correlation parameter "
+                        + field.getName() + ". " + fix.apply(target));
             }
         }
         boolean reference = channel.config().claimCheckDelegateExpression() != null && !fetched;
@@ -90,7 +92,7 @@ final class ProtobufChecks {
                     channel.id(),
                     eventKey,
                     cause,
-                    fix);
+                    fix.apply(FixTarget.PUBLISHER));
         }
     }
 }

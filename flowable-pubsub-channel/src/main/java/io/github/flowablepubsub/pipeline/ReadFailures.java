@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.pipeline;
 
 import io.github.flowablepubsub.inbox.ErrorText;
+import io.github.flowablepubsub.reading.FixTarget;
 import io.github.flowablepubsub.reading.UnreadableException;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;
@@ -40,7 +41,7 @@ final class ReadFailures {
      * Converts a failure into an {@code Unreadable} result. Throws instead if the JVM, the class path, the database or
      * the schema service caused the failure.
      */
-    static ReadResult.Unreadable unreadable(Throwable failure) {
+    static ReadResult.Unreadable unreadable(Throwable failure, FixTarget target) {
         List<Throwable> causes = Causes.chain(failure);
         String summary = "Reading failed with " + failure.getClass().getSimpleName()
                 + "; check the message against the channel's beans";
@@ -49,8 +50,8 @@ final class ReadFailures {
                 throw (Error) cause;
             } else if (cause instanceof SchemaUnavailableException unavailable) {
                 throw unavailable;
-            } else if (cause instanceof UnreadableException) {
-                summary = String.valueOf(cause.getMessage());
+            } else if (cause instanceof UnreadableException unreadable) {
+                summary = unreadable.causeAndFix(target);
             }
         }
         // Rule out an unreadable body first: a truncated body throws the same exceptions as a broken connection.

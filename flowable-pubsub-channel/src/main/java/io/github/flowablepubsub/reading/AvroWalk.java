@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.apache.avro.AvroTypeException;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
@@ -136,12 +137,14 @@ record AvroWalk(Decoder in, AvroResolution resolution, TreeVisitor visitor) {
      * field.
      */
     private static UnreadableException wrongJson(Schema.Field field, AvroTypeException cause) {
-        String fix = field.schema().isUnion()
-                ? "Avro's JSON encoding wraps the value of a union, as in {\"string\": \"text\"}."
-                        + " Fix the publisher, or set deserializerType to json for plain JSON"
-                : "fix the publisher, or check schema.revisions";
+        Function<FixTarget, String> fix = target -> field.schema().isUnion()
+                ? "Avro's JSON encoding wraps the value of a union, as in {\"string\": \"text\"}." + " Fix the "
+                        + target + ", or set deserializerType to json for plain JSON"
+                : "fix the " + target + ", or check schema.revisions";
         return new UnreadableException(
-                "The body does not match the channel's Avro schema at field " + field.name() + "; " + fix, cause);
+                target -> "The body does not match the channel's Avro schema at field " + field.name() + "; "
+                        + fix.apply(target),
+                cause);
     }
 
     private void defaultValue(Schema.Field field) throws IOException {

@@ -62,7 +62,7 @@ public final class Compression {
             return inflated;
         } catch (IOException e) {
             if (isGzip(body)) {
-                throw new UnreadableException("The gzip body is truncated or corrupt; fix the publisher", e);
+                throw new UnreadableException(target -> "The gzip body is truncated or corrupt; fix the " + target, e);
             }
             return bytes;
         }
@@ -72,7 +72,7 @@ public final class Compression {
     static byte[] inflateText(byte[] bytes, Limits limits) {
         byte[] inflated = inflate(bytes, limits);
         if (inflated == bytes && beginsLikeZlib(UnsafeByteOperations.unsafeWrap(bytes)) && bytes[0] == USUAL_ZLIB) {
-            throw new UnreadableException("The zlib body is truncated or corrupt; fix the publisher");
+            throw new UnreadableException(target -> "The zlib body is truncated or corrupt; fix the " + target);
         }
         return inflated;
     }

@@ -73,7 +73,7 @@ final class ConnectEnvelopes extends TreeVisitor {
         try {
             return JSON.readTree(enginesTree.toString());
         } catch (JsonProcessingException e) {
-            throw new UnreadableException("The envelope's schema can't be read; fix the publisher", e);
+            throw new UnreadableException(target -> "The envelope's schema can't be read; fix the " + target, e);
         }
     }
 

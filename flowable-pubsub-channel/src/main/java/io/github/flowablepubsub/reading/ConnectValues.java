@@ -140,7 +140,8 @@ final class ConnectValues extends TreeVisitor {
         try {
             return format.apply(Long.parseLong(number));
         } catch (NumberFormatException | DateTimeException e) {
-            throw new UnreadableException("A date or time does not fit the envelope's schema; fix the publisher", e);
+            throw new UnreadableException(
+                    target -> "A date or time does not fit the envelope's schema; fix the " + target, e);
         }
     }
 

@@ -60,8 +60,9 @@ public final class FieldTypes {
                 return exact;
             }
         }
-        throw new UnreadableException("Field " + field.getName() + " must be " + expected(type)
-                + ", but the message has " + found(type, value) + "; fix the publisher, the field's mapping, or its"
+        throw new UnreadableException(target -> "Field " + field.getName() + " must be " + expected(type)
+                + ", but the message has " + found(type, value) + "; fix the " + target
+                + ", the field's mapping, or its"
                 + " type in event " + eventKey);
     }
 

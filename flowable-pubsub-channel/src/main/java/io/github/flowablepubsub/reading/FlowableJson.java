@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.flowable.eventregistry.api.FlowableEventInfo;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
@@ -170,7 +171,8 @@ public final class FlowableJson {
         if (Double.toString(nearest).equals(text)) {
             return node(DOUBLE, nearest);
         }
-        String problem = "The exponent of a number in the body is out of range; fix the publisher";
+        Function<FixTarget, String> problem =
+                target -> "The exponent of a number in the body is out of range; fix the " + target;
         try {
             BigDecimal number = new BigDecimal(text);
             if (Math.abs((long) number.scale()) > MAX_SCALE) {

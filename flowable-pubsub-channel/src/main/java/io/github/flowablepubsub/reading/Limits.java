@@ -47,8 +47,8 @@ public record Limits(int maxDepth, long maxTokens, long maxTreeTokens, long maxI
 
     private static void check(long actual, long limit, String name, String problem) {
         if (actual > limit) {
-            throw new UnreadableException(
-                    problem + ": consumer.limits." + name + " is " + limit + ". Fix the publisher or raise the limit");
+            throw new UnreadableException(target -> problem + ": consumer.limits." + name + " is " + limit
+                    + ". Fix the " + target + " or raise the limit");
         }
     }
 }

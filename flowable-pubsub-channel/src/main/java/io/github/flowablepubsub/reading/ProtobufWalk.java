@@ -85,8 +85,8 @@ final class ProtobufWalk {
                     filled.set(target.getIndex());
                 }
             } else if (field.isRequired()) {
-                throw new UnreadableException("The body lacks the required Protobuf field " + field.getFullName()
-                        + "; fix the publisher, or check schema.messageType");
+                throw new UnreadableException(toFix -> "The body lacks the required Protobuf field "
+                        + field.getFullName() + "; fix the " + toFix + ", or check schema.messageType");
             }
         }
         if (!writer.equals(main)) {

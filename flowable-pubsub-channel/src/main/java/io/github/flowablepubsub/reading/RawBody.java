@@ -24,7 +24,7 @@ final class RawBody extends Body {
         if (whole() instanceof String text) {
             return text.isBlank() ? new Value(Kind.ARRAY, null, FlowableJson::array) : Value.ofAttribute(text);
         }
-        throw new UnreadableException("The body is not text, so it can't be an item of a JSON array. Fix the publisher,"
-                + " or remove the full-payload field from mapping.lists");
+        throw new UnreadableException(target -> "The body is not text, so it can't be an item of a JSON array. Fix the "
+                + target + "," + " or remove the full-payload field from mapping.lists");
     }
 }

@@ -18,6 +18,7 @@ final class SuspectValues {
             @Nullable Object value,
             @Nullable Location location,
             Body body,
+            FixTarget target,
             Map<String, String> hints) {
         String name = field.getName();
         if (field.isCorrelationParameter()
@@ -26,7 +27,7 @@ final class SuspectValues {
                 && !text.equals(text.strip())) {
             hints.put(
                     name,
-                    name + " has whitespace around its value, which correlation does not ignore; fix the publisher"
+                    name + " has whitespace around its value, which correlation does not ignore; fix the " + target
                             + (body instanceof XmlBody ? ", or map the field with normalize-space()" : ""));
         } else if (location != null && body.doubts.containsKey(location)) {
             hints.put(name, name + " may be wrong: " + body.doubts.get(location));

@@ -178,7 +178,7 @@ final class XmlExcerpt extends DefaultHandler2 {
     private void countName(String name) {
         if (names.add(name) && names.size() > MAX_NAMES) {
             throw new UnreadableException(
-                    "The body has more than " + MAX_NAMES + " distinct XML names; fix the publisher");
+                    target -> "The body has more than " + MAX_NAMES + " distinct XML names; fix the " + target);
         }
     }
 }

@@ -27,7 +27,8 @@ class ReadingCostTest {
             Body body, int fields, Mapping mapping, ValueTransformer transformer) {
         EventModel event = new EventModel();
         IntStream.range(0, fields).forEach(i -> event.addPayload("f" + i, "json"));
-        PayloadReader reader = new PayloadReader(event, mapping, new MappingAdvice() {}, List.of(), body, Map.of());
+        PayloadReader reader = new PayloadReader(
+                event, mapping, new MappingAdvice() {}, List.of(), body, Map.of(), FixTarget.PUBLISHER);
         reader.read(field -> true, transformer);
         return reader.payload();
     }
@@ -134,7 +135,8 @@ class ReadingCostTest {
         Mapping mapping = new Mapping("", Map.of("f", List.of("/a", "/b")), Set.of(), Set.of("f"));
         event.addPayload("f", "long");
         List<Location> next = mapping.locations(event.getPayload("f"));
-        PayloadReader reader = new PayloadReader(event, mapping, new MappingAdvice() {}, List.of(), body, Map.of());
+        PayloadReader reader = new PayloadReader(
+                event, mapping, new MappingAdvice() {}, List.of(), body, Map.of(), FixTarget.PUBLISHER);
 
         assertThat(new EventFilter(
                                 List.of(new EventFilter.Condition("", List.of("/kind"), null)), body, Map.of(), false)
@@ -162,7 +164,8 @@ class ReadingCostTest {
         var conditions = List.of(
                 new EventFilter.Condition("", List.of("/tags"), List.of("2")),
                 new EventFilter.Condition("", List.of("/a/b"), null));
-        PayloadReader reader = new PayloadReader(event, mapping, new MappingAdvice() {}, List.of(), body, Map.of());
+        PayloadReader reader = new PayloadReader(
+                event, mapping, new MappingAdvice() {}, List.of(), body, Map.of(), FixTarget.PUBLISHER);
 
         assertThat(new EventFilter(conditions, body, Map.of(), false)
                         .rejection(mapping.locations(event.getPayload("f")))
@@ -188,7 +191,8 @@ class ReadingCostTest {
                 new MappingAdvice() {},
                 List.of(),
                 new TreeBody(JsonSource.of(json), Limits.NONE),
-                Map.of());
+                Map.of(),
+                FixTarget.PUBLISHER);
         reader.read(field -> true, null);
         assertThat(reader.diagnose(field -> true)).isNotEmpty();
         assertThat(reader.explainRenamed(reader.missing(field -> true))).isEmpty();
