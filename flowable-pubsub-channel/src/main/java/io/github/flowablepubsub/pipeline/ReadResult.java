@@ -51,9 +51,5 @@ public sealed interface ReadResult {
         public Unreadable(ErrorText problem) {
             this(problem, "", null);
         }
-
-        public String error() {
-            return problem.stored();
-        }
     }
 }

@@ -20,7 +20,7 @@ class FailureOutcomesTest {
 
         Undelivered outcome = FailureOutcomes.of(failure, FailureKind.PROCESS, Phase.DELIVERING, "bill", null);
 
-        assertThat(outcome.detail())
+        assertThat(outcome.error().stored())
                 .contains("(FailureOutcomesTest.java:", "x".repeat(1000))
                 .endsWith("; No account")
                 .hasSizeLessThan(1900);
@@ -34,6 +34,6 @@ class FailureOutcomesTest {
                 FailureOutcomes.of(failure, FailureKind.INFRASTRUCTURE, Phase.DELIVERING, null, "${orders}");
 
         assertThat(outcome.reason()).isEqualTo(Reason.INFRASTRUCTURE_FAILED);
-        assertThat(outcome.detail()).contains("The look-up ${orders} failed: ");
+        assertThat(outcome.error().stored()).contains("The look-up ${orders} failed: ");
     }
 }
