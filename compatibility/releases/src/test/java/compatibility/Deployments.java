@@ -74,8 +74,7 @@ abstract class Deployments {
         // Starts a node once, so that Flowable creates its own tables.
         start(Release.CURRENT);
         stop(Release.CURRENT);
-        Release.CURRENT.documentedSql("docs/upgrading.md", "remove").forEach(shipments.jdbc::execute);
-        StoredRows.restore(release, database, shipments.jdbc);
+        StoredRows.restore(release, StoredRows.rows(release), database, shipments.jdbc);
         assertThat(release.name()).startsWith("SCHEMA_" + property("version"));
         shipments.redeliverEveryState("old-");
     }

@@ -1,7 +1,6 @@
 package compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.contentOf;
 
 import io.github.flowablepubsub.Internal;
 import japicmp.cmp.JApiCmpArchive;
@@ -9,40 +8,53 @@ import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
-import japicmp.model.JApiConstructor;
-import java.io.File;
+import japicmp.model.JApiMethod;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javassist.CtClass;
-import javassist.CtConstructor;
 import javassist.CtMember;
-import javassist.CtMethod;
+import javassist.NotFoundException;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the public Java API, as listed in {@code docs/api.md}, stays compatible with earlier releases. */
+/**
+ * Checks the promise of {@code docs/api.md}: the latest release's supported types keep their names, and the members
+ * that its user pages show keep working. What that release has deprecated is exempt.
+ */
 class JavaApiTest {
 
     private static final String BASE = "io.github.flowablepubsub.";
     private static final Pattern OUR_TYPE = Pattern.compile(Pattern.quote(BASE) + "[a-z.]*[A-Z][\\w$]*");
 
-    static final Path SIGNATURES = Release.STORED.resolve("signatures.txt");
+    private static Set<String> listed;
+    private static List<JApiClass> types;
+    private static List<JApiClass> released;
 
-    private static final Set<String> listed = listedTypes();
-    private static final List<JApiClass> types = compareWith(Release.LATEST);
+    @BeforeAll
+    static void compareTheJars() throws IOException {
+        listed = listedTypes(Release.CURRENT);
+        types = compareWith(Release.LATEST);
+        Set<String> listedThen = listedTypes(Release.LATEST);
+        released = types.stream()
+                .filter(type -> isIn(listedThen, type.getFullyQualifiedName()))
+                .filter(type ->
+                        type.getOldClass().filter(JavaApiTest::isPromised).isPresent())
+                .toList();
+    }
 
-    private static Set<String> listedTypes() {
+    private static Set<String> listedTypes(Release release) throws IOException {
         Set<String> listed = new TreeSet<>();
-        Matcher row = Pattern.compile("(?m)^\\| `([a-z]+)` \\|(.*)").matcher(contentOf(new File("../../docs/api.md")));
+        Matcher row = Pattern.compile("(?m)^\\| `([a-z]+)` \\|(.*)").matcher(release.read("docs/api.md"));
         while (row.find()) {
             Pattern.compile("`([A-Z][\\w.]+)`")
                     .matcher(row.group(2))
@@ -72,7 +84,7 @@ class JavaApiTest {
 
     @Test
     void everyTypeListedInTheApiDocsExists() {
-        assertThat(publicTypes().map(CtClass::getName)).containsAll(listed);
+        assertThat(missing(listed.stream(), publicTypes())).isEmpty();
     }
 
     @Test
@@ -104,68 +116,81 @@ class JavaApiTest {
     }
 
     @Test
-    void everyPublicApiSignatureOfOlderReleasesStillExists() throws IOException {
-        Set<String> current = new TreeSet<>();
-        for (CtClass type : publicTypes().toList()) {
-            current.addAll(signatures(type, type.getMethods()));
-            // If a method has a bridge method, getMethods() returns only one of the two.
-            current.addAll(signatures(type, type.getDeclaredMethods()));
-        }
-
-        assertThat(Files.readAllLines(SIGNATURES))
-                .isNotEmpty()
-                .filteredOn(signature -> !current.contains(signature))
-                .as("add and deprecate instead")
+    void everySupportedTypeOfTheLatestReleaseKeepsItsNameAndStaysSupported() {
+        assertThat(released).isNotEmpty();
+        Stream<CtClass> supported = publicTypes().filter(type -> isApi(type.getName()));
+        assertThat(missing(released.stream().map(JApiClass::getFullyQualifiedName), supported))
                 .isEmpty();
     }
 
-    /**
-     * Returns a release's API signatures in the format of {@link #SIGNATURES}. The release's jars must have been built.
-     */
-    static List<String> signaturesOf(Release release) {
-        return compareWith(release).stream()
-                .flatMap(type -> type.getOldClass().stream())
-                .filter(JavaApiTest::isPublic)
-                .flatMap(type -> signatures(type, type.getDeclaredMethods()).stream())
-                .toList();
-    }
-
-    private static List<String> signatures(CtClass type, CtMethod[] methods) {
-        Stream<String> members = Stream.<CtMember[]>of(type.getDeclaredConstructors(), methods, type.getFields())
-                .flatMap(Stream::of)
-                .filter(member -> (member.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0)
-                .map(member -> (Modifier.isStatic(member.getModifiers()) ? " static " : " ")
-                        + (member instanceof CtConstructor ? "new" : member.getName()) + " "
-                        + member.getSignature().replace('/', '.'));
-        return Stream.concat(Stream.of(""), members)
-                .map(member -> type.getName() + member)
-                .filter(signature -> !namesInternalType(signature))
-                .map(signature -> signature.replace(BASE, ""))
-                .toList();
-    }
-
     @Test
-    void theCurrentApiIsSourceAndBinaryCompatibleWithTheLatestRelease() {
+    void whatTheLatestReleasesUserPagesShowStaysSourceAndBinaryCompatible() throws Exception {
+        UserPages pages = new UserPages(Release.LATEST);
+        List<String> checked = new ArrayList<>();
         List<String> breaks = new ArrayList<>();
-        for (JApiClass type : types) {
+        for (JApiClass type : released) {
             String name = type.getFullyQualifiedName();
-            if (!isApi(name) || type.getOldClass().filter(JavaApiTest::isPublic).isEmpty()) {
-                continue;
-            }
             addBreaks(breaks, name, type);
-            addBreaks(breaks, name, type.getSuperclass());
-            type.getInterfaces().forEach(each -> addBreaks(breaks, name, each));
-            type.getFields().forEach(field -> addBreaks(breaks, name + "." + field.getName(), field));
-            type.getMethods().forEach(method -> addBreaks(breaks, name + "." + method.getName(), method));
-            for (JApiConstructor constructor : type.getConstructors()) {
-                constructor
-                        .getOldConstructor()
-                        .map(CtConstructor::getLongName)
-                        .filter(signature -> !namesInternalType(signature))
-                        .ifPresent(signature -> addBreaks(breaks, signature, constructor));
+            CtClass before = type.getOldClass().orElseThrow();
+            if (isPromised(before.getSuperclass())) {
+                addBreaks(breaks, name, type.getSuperclass());
+            }
+            for (CtClass declared : before.getInterfaces()) {
+                type.getInterfaces().stream()
+                        .filter(each -> each.getFullyQualifiedName().equals(declared.getName()) && isPromised(declared))
+                        .forEach(each -> addBreaks(breaks, name + " implements " + declared.getName(), each));
+            }
+            BiConsumer<Optional<? extends CtMember>, JApiCompatibility> check =
+                    (old, member) -> old.filter(each -> isPromised(each, pages)).ifPresent(each -> {
+                        checked.add(name + "." + each.getName());
+                        addBreaks(breaks, name + "." + each.getName(), member);
+                    });
+            type.getFields().forEach(field -> check.accept(field.getOldFieldOptional(), field));
+            type.getConstructors().forEach(constructor -> check.accept(constructor.getOldConstructor(), constructor));
+            for (JApiMethod method : type.getMethods()) {
+                check.accept(method.getOldMethod(), method);
+                if (method.getOldMethod().isEmpty() && !isSealed(before) && !before.isAnnotation()) {
+                    // A new abstract method breaks the classes that implement the type.
+                    addBreaks(breaks, name + "." + method.getName(), method);
+                }
             }
         }
-        assertThat(breaks).as("add and deprecate instead").isEmpty();
+        assertThat(checked)
+                .contains(
+                        BASE + "channel.Delivery.toInstance",
+                        BASE + "channel.ReceiverLookup.find",
+                        BASE + "engine.PubSubSettings.PubSubSettings",
+                        BASE + "inbox.MessageState.PARKED");
+        assertThat(breaks).isEmpty();
+    }
+
+    /** A page need not name an abstract method, because a lambda implements it. */
+    private static boolean isPromised(CtMember member, UserPages pages) {
+        return !member.hasAnnotation(Deprecated.class)
+                && !namesInternalType(member.getSignature().replace('/', '.'))
+                && (Modifier.isAbstract(member.getModifiers()) || pages.show(member));
+    }
+
+    private static boolean isPromised(CtClass type) {
+        return isPublic(type) && !isDeprecated(type);
+    }
+
+    private static boolean isSealed(CtClass type) {
+        return type.getAttribute("PermittedSubclasses") != null;
+    }
+
+    private static boolean isDeprecated(CtClass type) {
+        try {
+            return type.hasAnnotation(Deprecated.class)
+                    || (type.getDeclaringClass() != null && isDeprecated(type.getDeclaringClass()));
+        } catch (NotFoundException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static List<String> missing(Stream<String> names, Stream<CtClass> types) {
+        List<String> present = types.map(CtClass::getName).toList();
+        return names.filter(name -> !present.contains(name)).toList();
     }
 
     private static void addBreaks(List<String> breaks, String name, JApiCompatibility element) {
@@ -183,7 +208,11 @@ class JavaApiTest {
     }
 
     private static boolean isApi(String type) {
-        return listed.stream().anyMatch(name -> type.equals(name) || type.startsWith(name + "$"));
+        return isIn(listed, type);
+    }
+
+    private static boolean isIn(Set<String> list, String type) {
+        return list.stream().anyMatch(name -> type.equals(name) || type.startsWith(name + "$"));
     }
 
     private static boolean namesInternalType(String signature) {

@@ -30,11 +30,10 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.util.ClassUtils;
 
 /**
  * Runs an application on a release's jars, and prints the routes, parameters, JSON fields and metrics that the
- * application exposes.
+ * application exposes. It sends only requests that the latest release's {@code docs/http-api.md} describes.
  */
 final class NamesProbe {
 
@@ -79,10 +78,6 @@ final class NamesProbe {
                     "errorText",
                     "none"));
 
-    /** False for the releases without show-variables, which refuse that property and lack two routes. */
-    private static final boolean HAS_VARIABLES =
-            ClassUtils.isPresent("io.github.flowablepubsub.operations.InstanceVariables", null);
-
     private final RouteNames http;
     private final Set<String> names = new TreeSet<>();
     private final PubSubServer pubSub;
@@ -96,9 +91,6 @@ final class NamesProbe {
 
     public static void main(String[] args) throws Exception {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-        if (HAS_VARIABLES) {
-            System.setProperty("flowable.pubsub.admin.show-variables", "true");
-        }
         try (PubSubServer pubSub = PubSubServer.start()) {
             for (String topic : List.of("orders", "direct")) {
                 pubSub.createTopic(topic);
@@ -163,9 +155,9 @@ final class NamesProbe {
         http.post(INBOX + "/retry", Map.of("channel", "orders", "state", "PARKED", "max", "1"));
         JsonNode page = http.post(INBOX + "/discard", Map.of("channel", "orders", "max", "1"));
         String next = page.get("next").asText();
-        JsonNode rest = http.post(INBOX + "/discard", Map.of("channel", "orders", "after", next));
+        JsonNode rest = http.post(INBOX + "/discard", Map.of("channel", "orders", "before", next));
         if (rest.path("done").asInt() > 0) {
-            names.add("a discard continues with after");
+            names.add("a discard continues with before");
         }
     }
 
@@ -203,10 +195,8 @@ final class NamesProbe {
         http.get(INBOX + "/instances/suspended", page);
         http.get(INBOX + "/instances/diagram", Map.of("q", instance));
         http.get(INBOX + "/instances/progress", Map.of("q", instance));
-        if (HAS_VARIABLES) {
-            http.get(INBOX + "/instances/variables", Map.of("q", instance));
-            http.get(INBOX + "/messages/list", page);
-        }
+        http.get(INBOX + "/instances/variables", Map.of("q", instance));
+        http.get(INBOX + "/messages/list", page);
         http.get(INBOX + "/orders/search", Map.of("q", "INV-1"));
         http.get(INBOX + "/orders/search", Map.of("q", "early"));
         http.get(INBOX + "/orders/similar", Map.of("q", "INV-1"));

@@ -18,12 +18,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that every application property, channel option, route, JSON field and metric that a release has offered still
+ * Checks that every application property, channel option, route, JSON field and metric of the latest release still
  * exists.
  */
 class NamesTest {
-
-    static final Path NAMES = Release.STORED.resolve("names.txt");
 
     private static List<String> current;
 
@@ -34,12 +32,20 @@ class NamesTest {
 
     @Test
     void propertyOptionRouteAndMetricNamesOfTheLatestReleaseStillExist() throws Exception {
-        assertKept(namesOf(Release.LATEST));
-    }
+        List<String> released = namesOf(Release.LATEST);
 
-    @Test
-    void propertyOptionRouteAndMetricNamesOfOlderReleasesStillExist() throws IOException {
-        assertKept(Files.readAllLines(NAMES));
+        assertThat(released)
+                .contains(
+                        "flowable.pubsub.relay.threads",
+                        "inbound.policy.ack=afterStore",
+                        "parameter POST pubsubinbox/channels/orders/resume scope",
+                        "parameter POST pubsubinbox/sends/ID/retry instance",
+                        "POST pubsubinbox/retry 200 .stalled BOOLEAN",
+                        "a discard continues with before",
+                        "metric flowable.pubsub.messages.parked COUNTER reason");
+        assertThat(released.stream().filter(name -> !current.contains(name)))
+                .as("names that are gone")
+                .isEmpty();
     }
 
     /** The names include each JSON field's type, of every route and of health. */
@@ -77,19 +83,8 @@ class NamesTest {
                 .isEmpty();
     }
 
-    private static void assertKept(List<String> released) {
-        assertThat(released)
-                .contains(
-                        "flowable.pubsub.relay.threads",
-                        "inbound.policy.ack=afterStore",
-                        "metric flowable.pubsub.messages.parked COUNTER reason");
-        assertThat(released.stream().filter(name -> !current.contains(name)))
-                .as("names that are gone")
-                .isEmpty();
-    }
-
     /** Returns the names of a release's properties, channel options, routes, JSON fields and metrics, from its jars. */
-    static List<String> namesOf(Release release) throws Exception {
+    private static List<String> namesOf(Release release) throws Exception {
         return Stream.of(properties(release), options(release), probe(release))
                 .flatMap(List::stream)
                 .toList();

@@ -4,14 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.github.flowablepubsub.server.PubSubServer;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,17 +13,15 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * Records the latest release's database rows, API signatures and public names in files, so that the compatibility tests
- * can use them once a newer release exists. Runs only when Maven selects it by name.
+ * Records the rows that the latest release writes, so that the tests can open them once a newer release exists. Runs
+ * only when Maven selects it by name.
  */
 class Recorder {
 
     @Test
-    void recordTheLatestRelease(@TempDir Path directory) throws Exception {
+    void recordItsRows(@TempDir Path directory) throws Exception {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(2));
         recordRows(Release.LATEST, directory);
-        add(JavaApiTest.SIGNATURES, JavaApiTest.signaturesOf(Release.LATEST));
-        add(NamesTest.NAMES, NamesTest.namesOf(Release.LATEST));
     }
 
     @Test
@@ -41,9 +33,7 @@ class Recorder {
             assertThat(java.start().waitFor())
                     .as(() -> contentOf(Release.LATEST.log(Repairs.class)))
                     .isZero();
-            StoredRows.record(
-                    Release.STORED.resolve("repairs-" + Release.LATEST.commit + ".jsonl"),
-                    new JdbcTemplate(new DriverManagerDataSource(url)));
+            StoredRows.record(StoredRows.repairs(Release.LATEST), new JdbcTemplate(new DriverManagerDataSource(url)));
         }
     }
 
@@ -59,13 +49,7 @@ class Recorder {
             node.run("deploy");
             shipments.storeEveryState(node, "old-");
             node.run("stop");
-            StoredRows.record(StoredRows.file(release), shipments.jdbc);
+            StoredRows.record(StoredRows.rows(release), shipments.jdbc);
         }
-    }
-
-    private static void add(Path file, Collection<String> lines) throws IOException {
-        Set<String> all = new TreeSet<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
-        all.addAll(lines);
-        Files.write(file, all);
     }
 }

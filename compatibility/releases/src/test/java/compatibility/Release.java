@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The current build and the earlier releases. The script {@code build-release} builds the jars of the latest release.
- * For older releases, the tests use files from git history and the data that {@link Recorder} has stored.
+ * The current build, the latest release, and each build whose rows {@link Recorder} has stored. Only the latest release
+ * has jars, which the script {@code build-release} builds.
  */
 enum Release {
     SCHEMA_1("7a0e81e"),
@@ -35,7 +35,9 @@ enum Release {
     SCHEMA_4_FIRST_WITH_TO_INSTANCE("4e637df7"),
     SCHEMA_4_LAST_WITHOUT_TOKEN_CHECK("ecb554b1"),
     SCHEMA_4_FIRST_WITH_TOKEN_CHECK("cf200a7e"),
-    LATEST("c847bda2"),
+    SCHEMA_4_LAST_BEFORE_RELEASE("c847bda2"),
+    SCHEMA_4_FIRST_RELEASE("cb939c26"),
+    LATEST("cb939c26"),
     CURRENT("current");
 
     static final Path STORED = Path.of("stored");
@@ -114,9 +116,20 @@ enum Release {
         if (this == CURRENT) {
             return Files.readString(Path.of("../..", path));
         }
-        Process git = new ProcessBuilder("git", "show", commit + ":" + path)
-                .redirectErrorStream(true)
-                .start();
+        return git("show", commit + ":" + path);
+    }
+
+    /** Lists the files that the repository had under these paths in this release. */
+    List<String> files(String... paths) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("ls-tree", "-r", "--full-tree", "--name-only", commit));
+        arguments.addAll(List.of(paths));
+        return git(arguments.toArray(String[]::new)).lines().toList();
+    }
+
+    private static String git(String... arguments) throws IOException {
+        ProcessBuilder command = new ProcessBuilder("git").redirectErrorStream(true);
+        command.command().addAll(List.of(arguments));
+        Process git = command.start();
         String text = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(git.onExit().join().exitValue()).as(text).isZero();
         return text;

@@ -45,7 +45,7 @@ final class Repairs implements AutoCloseable {
     final PubSubInboxService inbox;
 
     /**
-     * Performs the repairs in the database whose JDBC URL is the first argument. Works with the jars of any release.
+     * Performs the repairs in the database whose JDBC URL is the first argument. Also runs on the latest release.
      */
     public static void main(String[] args) {
         try (Repairs node = new Repairs(args[0])) {
@@ -170,7 +170,7 @@ final class Repairs implements AutoCloseable {
         return await(messageId + " " + state)
                 .atMost(Duration.ofMinutes(1))
                 .until(
-                        () -> inbox.find(InboxFilter.UNFINISHED.withStates(state), 0, 100).messages().stream()
+                        () -> inbox.find(InboxFilter.UNFINISHED.withStates(List.of(state)), 0, 100).messages().stream()
                                 .filter(row -> row.messageId().equals(messageId))
                                 .findFirst(),
                         Optional::isPresent)

@@ -11,13 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Checks that an earlier release's nodes and documented SQL work on upgraded tables, and that rolling back to that
- * release works.
- */
+/** Checks that the latest release's nodes and documented SQL work on upgraded tables, and that a rollback works. */
 class RollbackTest extends Deployments {
 
     private static final int BUSY_ORDERS = 20;
@@ -58,14 +54,13 @@ class RollbackTest extends Deployments {
         finish(Release.LATEST);
     }
 
-    /** Follows the upgrade page: a release without instance locks is stopped before the first new node starts. */
     @Test
     void anInstanceContinuesIfAnOldNodeEndsOneBranchAndItsSuccessorTheOther() throws IOException {
         String delivered = "FLW_PUBSUB_INBOX where CORRELATION_KEY_ like 'parcel_' and STATE_ = 'DONE'";
-        install(Release.SCHEMA_4_LAST_WITHOUT_LOCK, "PostgreSQL").run("two-parcels");
+        install(Release.LATEST, "PostgreSQL").run("two-parcels");
         shipments.publish("parcel1");
         await().until(() -> count(delivered) == 1);
-        stop(Release.SCHEMA_4_LAST_WITHOUT_LOCK);
+        stop(Release.LATEST);
 
         shipments.publish("parcel2");
         start(Release.CURRENT);
@@ -83,9 +78,7 @@ class RollbackTest extends Deployments {
         shipments.storeEveryState(start(Release.CURRENT), "new-");
         stop(Release.CURRENT);
 
-        Release.CURRENT
-                .documentedSql("compatibility/upgrading-earlier-builds.md", "rollback")
-                .forEach(shipments.jdbc::execute);
+        Release.CURRENT.documentedSql("docs/upgrading.md", "rollback").forEach(shipments.jdbc::execute);
 
         assertThat(property("version")).isEqualTo("3");
         assertThat(columnNames()).containsAll(schema3);
@@ -95,35 +88,19 @@ class RollbackTest extends Deployments {
         finish(Release.CURRENT);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "SCHEMA_4, a-message-hangs monitoring operations bpmn-messages install-and-remove",
-        "SCHEMA_4_REVISION_2, a-message-hangs monitoring operations bpmn-messages install-and-remove",
-        "SCHEMA_4_LAST_WITHOUT_LOCK, troubleshooting monitoring operations modelling upgrading",
-        "SCHEMA_4_FIRST_WITH_LOCK, troubleshooting monitoring operations modelling upgrading",
-        "SCHEMA_4_SECOND_WITH_LOCK, troubleshooting monitoring operations modelling upgrading",
-        "SCHEMA_4_LAST_WITHOUT_MESSAGE_NAMES, troubleshooting monitoring operations modelling upgrading",
-        "SCHEMA_4_LAST_WITHOUT_LOOKUP, troubleshooting monitoring operations modelling upgrading",
-        "SCHEMA_4_FIRST_WITH_LOOKUP, troubleshooting monitoring operations modelling upgrading",
-        "SCHEMA_4_FIRST_WITH_AWAITED_AT, troubleshooting monitoring operations modelling upgrading",
-        "SCHEMA_4_LAST_WITHOUT_TO_INSTANCE, troubleshooting monitoring operations modelling upgrading",
-        "SCHEMA_4_FIRST_WITH_TO_INSTANCE, troubleshooting monitoring operations modelling upgrading",
-        "SCHEMA_4_LAST_WITHOUT_TOKEN_CHECK, troubleshooting monitoring operations modelling upgrading",
-        "SCHEMA_4_FIRST_WITH_TOKEN_CHECK, troubleshooting monitoring operations modelling upgrading",
-        "LATEST, troubleshooting monitoring operations modelling upgrading"
-    })
-    void theSqlInAnEarlierReleasesDocsStillRunsOnTheCurrentSchema(Release release, String pages) throws IOException {
+    @Test
+    void theSqlInTheLatestReleasesDocsStillRunsOnTheCurrentSchema() throws IOException {
         install(Release.CURRENT, "PostgreSQL");
         stop(Release.CURRENT);
         dropUnackedMessages();
 
-        for (String page : pages.split(" ")) {
-            release.documentedSql("docs/" + page + ".md", "(?!rollback)[\\w -]+").stream()
+        for (String page : List.of("troubleshooting", "monitoring", "operations", "modelling", "upgrading")) {
+            Release.LATEST.documentedSql("docs/" + page + ".md", "(?!rollback)[\\w -]+").stream()
                     .map(RollbackTest::asStatement)
                     .forEach(shipments.jdbc::execute);
         }
 
-        // The last page's SQL removes the plugin. Older SQL leaves the schema revision property; start-up must cope.
+        // The last page's SQL removes the plugin.
         start(Release.CURRENT);
         assertThat(shipments.rows()).isEmpty();
         stop(Release.CURRENT);

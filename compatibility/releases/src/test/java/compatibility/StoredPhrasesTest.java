@@ -11,40 +11,54 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
  * Checks the stored phrases: texts in the inbox and the audit trail that the plugin later parses. The current build
- * must write the same phrases as an earlier release, and must understand that release's recorded rows.
+ * must write the same phrases as earlier builds, and must understand their recorded rows.
  */
+@ParameterizedClass
+@EnumSource(names = {"SCHEMA_4_SECOND_WITH_LOCK", "SCHEMA_4_FIRST_RELEASE"})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StoredPhrasesTest {
 
-    private static final String RECORDED = "jdbc:h2:mem:recorded;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000";
     private static final String FRESH = "jdbc:h2:mem:fresh;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=10000";
 
+    private static String recorded;
     private static Repairs upgraded;
 
+    @Parameter
+    Release release;
+
     @BeforeAll
-    static void playAndRestore() throws IOException {
+    static void play() {
         try (Repairs node = new Repairs(FRESH)) {
             node.play();
         }
-        new Repairs(RECORDED).close(); // creates the tables
-        StoredRows.insert(Release.STORED.resolve("repairs-554415c2.jsonl"), jdbc(RECORDED));
-        upgraded = new Repairs(RECORDED);
     }
 
-    @AfterAll
+    @BeforeParameterizedClassInvocation
+    static void restoreAndUpgrade(Release release) throws IOException {
+        recorded = FRESH.replace("fresh", release.name());
+        new Repairs(recorded).close(); // creates Flowable's tables
+        StoredRows.restore(release, StoredRows.repairs(release), "H2", jdbc(recorded));
+        upgraded = new Repairs(recorded);
+    }
+
+    @AfterParameterizedClassInvocation
     static void stop() {
         upgraded.close();
     }
@@ -70,7 +84,7 @@ class StoredPhrasesTest {
             FLW_PUBSUB_DEDUP | DEDUP_KEY_     | event id twice
             """)
     void textsStoredInTheDatabaseKeepTheFormatOfAnEarlierRelease(String table, String column, String phrase) {
-        for (String database : List.of(RECORDED, FRESH)) {
+        for (String database : List.of(recorded, FRESH)) {
             assertThat(jdbc(database).queryForList("select " + column + " from " + table, String.class))
                     .as(database)
                     .anyMatch(text -> text != null && text.matches(phrase), phrase);
@@ -133,7 +147,7 @@ class StoredPhrasesTest {
         String id = upgraded.publish("twice", "{\"order\": \"twice\", \"item\": \"pen\"}");
         upgraded.pubSub.awaitEmpty("orders-sub", Duration.ofMinutes(1));
 
-        assertThat(jdbc(RECORDED).queryForList("select MESSAGE_ID_ from FLW_PUBSUB_INBOX", String.class))
+        assertThat(jdbc(recorded).queryForList("select MESSAGE_ID_ from FLW_PUBSUB_INBOX", String.class))
                 .isNotEmpty()
                 .doesNotContain(id);
     }

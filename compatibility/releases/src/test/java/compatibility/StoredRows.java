@@ -75,15 +75,16 @@ final class StoredRows {
     }
 
     /**
-     * Creates the plugin's tables with the release's own script, and inserts the release's recorded rows. Flowable's
-     * tables must already exist and be empty.
+     * Replaces the plugin's tables with those of the release's own script, and inserts a recording. Flowable's tables
+     * must already exist and be empty.
      */
-    static void restore(Release release, String database, JdbcTemplate jdbc) throws IOException {
+    static void restore(Release release, Path recording, String database, JdbcTemplate jdbc) throws IOException {
+        Release.CURRENT.documentedSql("docs/upgrading.md", "remove").forEach(jdbc::execute);
         release.createStatements(database).forEach(jdbc::execute);
-        insert(file(release), jdbc);
+        insert(recording, jdbc);
     }
 
-    static void insert(Path file, JdbcTemplate jdbc) throws IOException {
+    private static void insert(Path file, JdbcTemplate jdbc) throws IOException {
         OffsetDateTime now = OffsetDateTime.now();
         for (String line : Files.readAllLines(file)) {
             Map<String, Object> row = JSON.readValue(line, new TypeReference<>() {});
@@ -122,7 +123,11 @@ final class StoredRows {
         return value;
     }
 
-    static Path file(Release release) {
+    static Path rows(Release release) {
         return Release.STORED.resolve("rows-" + release.commit + ".jsonl");
+    }
+
+    static Path repairs(Release release) {
+        return Release.STORED.resolve("repairs-" + release.commit + ".jsonl");
     }
 }

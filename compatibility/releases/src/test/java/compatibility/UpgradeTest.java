@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests upgrading to the current build. The latest release is run from its jars; for older releases, their recorded
- * rows are restored.
+ * Tests upgrading to the current build: from the recorded rows of each build, and from a database that the latest
+ * release has just written.
  */
 class UpgradeTest extends Deployments {
 
