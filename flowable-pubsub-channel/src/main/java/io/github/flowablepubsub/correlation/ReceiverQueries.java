@@ -27,11 +27,13 @@ public final class ReceiverQueries {
 
     private final Receivers receivers;
     private final ReceiverSearch search;
+    private final TriggerChecks checks;
     private final MessageReader reader;
 
-    ReceiverQueries(Receivers receivers, ReceiverSearch search, MessageReader reader) {
+    ReceiverQueries(Receivers receivers, ReceiverSearch search, TriggerChecks checks, MessageReader reader) {
         this.receivers = receivers;
         this.search = search;
+        this.checks = checks;
         this.reader = reader;
     }
 
@@ -57,7 +59,7 @@ public final class ReceiverQueries {
             return null;
         }
         try {
-            return search.peek(channel, reading).rejection();
+            return checks.inPreview(channel, search.peek(channel, reading));
         } catch (RuntimeException e) {
             String problem = explain(e, channel, events.events());
             return Outcome.undelivered(Reason.UNREADABLE, ErrorText.of(problem));

@@ -73,11 +73,13 @@ final class ClaimedMessage {
 
     PendingMessage parse(InboxSession session) {
         if (parsed == null) {
-            parsed = correlator.parseOnce(
-                    channel,
-                    load(session),
-                    row.waiting() == null ? null : row.waitingSince(),
-                    Duration.between(row.receivedAt(), row.now()));
+            parsed = correlator
+                    .parseOnce(
+                            channel,
+                            load(session),
+                            row.waiting() == null ? null : row.waitingSince(),
+                            Duration.between(row.receivedAt(), row.now()))
+                    .storedAs(row);
         }
         return parsed;
     }
