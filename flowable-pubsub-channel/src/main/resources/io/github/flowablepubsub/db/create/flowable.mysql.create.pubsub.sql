@@ -1,5 +1,5 @@
 delete from ACT_GE_PROPERTY where NAME_ = 'pubsub.schema.revision';
-insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '2', 1);
+insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '3', 1);
 insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.version', '4', 1)
     on duplicate key update VALUE_ = VALUES(VALUE_);
 
@@ -93,6 +93,7 @@ create table FLW_PUBSUB_INBOX (
     ORIGINAL_ATTRIBUTES_ longtext,
     ORIGINAL_HASH_ varchar(64),
     ORIGINAL_DEDUP_KEY_ varchar(255),
+    RECHECK_ varchar(16),
     unique index FLW_PUBSUB_INBOX_MESSAGE (CHANNEL_KEY_, CHANNEL_TENANT_ID_, MESSAGE_ID_),
     index FLW_PUBSUB_INBOX_LANE (CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, PUBLISHED_AT_, ID_),
     index FLW_PUBSUB_INBOX_WAIT (CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, EVENT_KEY_, PUBLISHED_AT_, ID_),

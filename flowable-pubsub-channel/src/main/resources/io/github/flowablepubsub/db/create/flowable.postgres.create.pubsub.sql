@@ -33,7 +33,8 @@ create table FLW_PUBSUB_INBOX (
     ORIGINAL_BYTES_ bytea,
     ORIGINAL_ATTRIBUTES_ text,
     ORIGINAL_HASH_ varchar(64),
-    ORIGINAL_DEDUP_KEY_ varchar(255)
+    ORIGINAL_DEDUP_KEY_ varchar(255),
+    RECHECK_ varchar(16)
 );
 create unique index FLW_PUBSUB_INBOX_MESSAGE on FLW_PUBSUB_INBOX (CHANNEL_KEY_, CHANNEL_TENANT_ID_, MESSAGE_ID_);
 create index FLW_PUBSUB_INBOX_LANE on FLW_PUBSUB_INBOX
@@ -112,4 +113,4 @@ create index FLW_PUBSUB_MATCH_KEY_CONF on FLW_PUBSUB_MATCH_KEY (EVENT_KEY_, CONF
 
 insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.version', '4', 1);
 delete from ACT_GE_PROPERTY where NAME_ = 'pubsub.schema.revision';
-insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '2', 1);
+insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '3', 1);

@@ -1,0 +1,3 @@
+alter table FLW_PUBSUB_INBOX add column RECHECK_ varchar(16);
+
+update ACT_GE_PROPERTY set VALUE_ = '3' where NAME_ = 'pubsub.schema.revision';
