@@ -91,7 +91,7 @@ class JavaApiTest {
     void everyPublicTypeIsEitherListedInTheApiDocsOrMarkedInternal() {
         assertThat(publicTypes()
                         .filter(type -> !type.getName().contains("$"))
-                        .filter(type -> isApi(type.getName()) == type.hasAnnotation(Internal.class))
+                        .filter(type -> isApi(type.getName()) == isInternal(type))
                         .map(CtClass::getName))
                 .as("list these in docs/api.md or mark them @Internal, but not both")
                 .isEmpty();
@@ -164,6 +164,28 @@ class JavaApiTest {
         assertThat(breaks).isEmpty();
     }
 
+    @Test
+    void everyRecordOfTheLatestReleaseKeepsItsComponents() throws NotFoundException {
+        List<String> before = new ArrayList<>();
+        List<String> after = new ArrayList<>();
+        for (JApiClass type : released) {
+            before.addAll(components(type.getOldClass().orElseThrow()));
+            after.addAll(components(type.getNewClass().orElseThrow()));
+        }
+        assertThat(before)
+                .contains(BASE + "inbox.InboxMessage.messageId")
+                .filteredOn(component -> !after.contains(component))
+                .isEmpty();
+    }
+
+    private static List<String> components(CtClass type) throws NotFoundException {
+        boolean isRecord = type.getSuperclass().getName().equals(Record.class.getName());
+        return Stream.of(type.getDeclaredFields())
+                .filter(field -> isRecord && !Modifier.isStatic(field.getModifiers()))
+                .map(field -> type.getName() + "." + field.getName())
+                .toList();
+    }
+
     /** A page need not name an abstract method, because a lambda implements it. */
     private static boolean isPromised(CtMember member, UserPages pages) {
         return !member.hasAnnotation(Deprecated.class)
@@ -173,6 +195,14 @@ class JavaApiTest {
 
     private static boolean isPromised(CtClass type) {
         return isPublic(type) && !isDeprecated(type);
+    }
+
+    /** The test kit has an annotation of its own, because it also runs without the channel's jar. */
+    private static boolean isInternal(CtClass type) {
+        String ofTheKit = BASE + "server.support.Internal";
+        return type.hasAnnotation(Internal.class)
+                || type.hasAnnotation(ofTheKit)
+                || type.getName().equals(ofTheKit);
     }
 
     private static boolean isSealed(CtClass type) {
