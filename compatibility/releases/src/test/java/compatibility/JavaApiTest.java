@@ -197,7 +197,7 @@ class JavaApiTest {
         return isPublic(type) && !isDeprecated(type);
     }
 
-    /** The test kit has an annotation of its own, because it also runs without the channel's jar. */
+    /** The test kit has an annotation of its own, because it is built before the channel. */
     private static boolean isInternal(CtClass type) {
         String ofTheKit = BASE + "server.support.Internal";
         return type.hasAnnotation(Internal.class)
