@@ -7,6 +7,7 @@ import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.List;
 import java.util.Map;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.TaskService;
@@ -20,7 +21,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReceiversTest {
 
-    private final Lab lab = Lab.start(TestDatabase.H2);
+    private final Lab lab = Lab.start(
+            TestDatabase.H2.create(),
+            Map.of(),
+            settings -> settings.setModelCheckIgnore(List.of("MISSING_CORRELATION:precedence/all")));
 
     @RegisterExtension
     final ChannelCleanup cleanup = new ChannelCleanup(() -> lab);

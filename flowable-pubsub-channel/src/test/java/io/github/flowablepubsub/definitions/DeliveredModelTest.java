@@ -92,7 +92,8 @@ class DeliveredModelTest {
     void theFullPayloadIsNoCorrelationParameter() {
         String event =
                 """
-                {"key": "orderCompleted", "payload": [{"name": "whole", "type": "json", "isFullPayload": true}],
+                {"key": "orderCompleted", "payload": [
+                   {"name": "whole", "type": "json", "isFullPayload": true}, {"name": "completedItems", "type": "integer"}],
                  "correlationParameters": [{"name": "auftragId", "type": "string"}, {"name": "whole", "type": "json"}]}
                 """;
 

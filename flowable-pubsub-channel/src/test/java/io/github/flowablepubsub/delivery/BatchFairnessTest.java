@@ -60,7 +60,9 @@ class BatchFairnessTest {
         lab = Lab.start(
                 TestDatabase.POSTGRES.create(),
                 Map.of("step", step),
-                settings -> settings.setTracing(attempts).setSweepInterval(Duration.ofMinutes(10)),
+                settings -> settings.setTracing(attempts)
+                        .setSweepInterval(Duration.ofMinutes(10))
+                        .setModelCheckIgnore(List.of("MISSING_CORRELATION:monitor/any")),
                 attempts::watch);
         lab.node
                 .engine

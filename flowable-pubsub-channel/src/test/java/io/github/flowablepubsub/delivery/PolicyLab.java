@@ -47,7 +47,10 @@ final class PolicyLab implements AutoCloseable {
         }
     };
 
-    final Lab lab = Lab.start(TestDatabase.POSTGRES, Map.of("work", work, "onlyWanted", new OnlyWanted()));
+    final Lab lab = Lab.start(
+            TestDatabase.POSTGRES.create(),
+            Map.of("work", work, "onlyWanted", new OnlyWanted()),
+            settings -> settings.setModelCheckIgnore(List.of("MISSING_CORRELATION:collector/all")));
 
     PolicyLab() {
         for (String event : List.of("orderStarted", "start", "once", "each")) {

@@ -130,7 +130,7 @@ class MultiSchemaTest {
     private static String deploy(ProcessEngine engine, Tenants tenants, String tenant) {
         return tenants.as(tenant, () -> engine.getRepositoryService()
                 .createDeployment()
-                .addString("e.event", Models.event("orderCompleted"))
+                .addString("e.event", Models.EVENT)
                 .addString("c.channel", Models.channel("orders", tenant, "{}", Lab.FIXED, ""))
                 .deploy()
                 .getId());

@@ -112,7 +112,7 @@ class SmokeTest {
                             .setDeadLetterTopic(connection.fullTopicName(deadLetters))
                             .setMaxDeliveryAttempts(ATTEMPTS)));
             resources.allowDeadLettering(projectNumber, name, deadLetters);
-            node.deployProcess(Models.PROCESS).deployEvents(Map.of("e.event", Models.event("orderCompleted")));
+            node.deployProcess(Models.PROCESS).deployEvents(Map.of("e.event", Models.EVENT));
             List<String> orders =
                     IntStream.rangeClosed(0, SUCCESSORS).mapToObj(i -> "A-" + i).toList();
             orders.stream().skip(1).forEach(order -> node.engine
@@ -159,7 +159,7 @@ class SmokeTest {
             node.deployProcess(Models.PROCESS)
                     .deployEvents(Map.of(
                             "e.event",
-                            Models.event("orderCompleted"),
+                            Models.EVENT,
                             "in.channel",
                             Models.channel(name),
                             "out.channel",

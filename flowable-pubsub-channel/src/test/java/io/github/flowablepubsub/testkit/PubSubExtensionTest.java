@@ -42,7 +42,7 @@ class PubSubExtensionTest {
         engine.getRepositoryService()
                 .createDeployment()
                 .addString("c.channel", Models.channel("orders-sub"))
-                .addString("e.event", Models.event("orderCompleted"))
+                .addString("e.event", Models.EVENT)
                 .addString("p.bpmn20.xml", Models.PROCESS)
                 .deploy();
     }

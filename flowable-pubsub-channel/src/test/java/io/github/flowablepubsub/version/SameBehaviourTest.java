@@ -65,12 +65,12 @@ class SameBehaviourTest {
                 """
                 <intermediateCatchEvent id="wait"><extensionElements>
                   <flowable:eventType>packed</flowable:eventType>
-                  <flowable:eventCorrelationParameter name="a" value="1"/>
+                  <flowable:eventCorrelationParameter name="a" value="${first}"/>
                   <flowable:eventCorrelationParameter name="c" value="3"/>
                 </extensionElements></intermediateCatchEvent>
                 """,
                 Models.userTask("ship")));
-        node.engine.getRuntimeService().startProcessInstanceByKey("packing");
+        node.engine.getRuntimeService().startProcessInstanceByKey("packing", Map.of("first", "1"));
 
         inbox.messageInState(server.publish("packed", "{\"a\": \"1\", \"b\": \"2\", \"c\": \"3\"}"), "DONE");
 

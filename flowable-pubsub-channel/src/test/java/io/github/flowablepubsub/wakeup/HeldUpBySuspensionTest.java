@@ -23,7 +23,8 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("extended")
 class HeldUpBySuspensionTest {
 
-    private final BillingLab lab = new BillingLab(settings -> settings.setSweepInterval(Duration.ofMinutes(5)));
+    private final BillingLab lab = new BillingLab(settings -> settings.setSweepInterval(Duration.ofMinutes(5))
+            .setModelCheckIgnore(List.of("MISSING_CORRELATION:audit/any")));
     private final RuntimeService runtime = lab.node.engine.getRuntimeService();
 
     @AfterAll

@@ -14,6 +14,7 @@ import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
@@ -44,7 +45,9 @@ class SharedSubscriptionTest {
     private final AtomicLong statements = new AtomicLong();
     private final Node node = Node.start(
                     database,
-                    Node.settings(server.endpoint()).setSweepInterval(Duration.ofHours(1)),
+                    Node.settings(server.endpoint())
+                            .setSweepInterval(Duration.ofHours(1))
+                            .setModelCheckIgnore(List.of("MISSING_CORRELATION:wait")),
                     engine -> engine.setDataSource(InterceptedDataSource.wrap(database.pool(), this::count)))
             .deployEvents(Map.of("e.event", Models.EVENT));
 

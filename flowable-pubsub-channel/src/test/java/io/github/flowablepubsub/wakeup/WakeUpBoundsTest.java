@@ -15,6 +15,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +38,9 @@ class WakeUpBoundsTest {
     private final AtomicInteger laneLocks = new AtomicInteger();
     private final Node node = Node.start(
             database,
-            Node.settings(server.endpoint()).setSweepInterval(Duration.ofHours(1)),
+            Node.settings(server.endpoint())
+                    .setSweepInterval(Duration.ofHours(1))
+                    .setModelCheckIgnore(List.of("MISSING_CORRELATION:anyone/wait")),
             configuration -> configuration.setDataSource(InterceptedDataSource.wrap(database.pool(), call -> {
                 if (call.done() && call.isStatement("from flw_pubsub_lane", "skip locked")) {
                     laneLocks.incrementAndGet();
