@@ -39,6 +39,7 @@ public final class InboxDelivery {
     private final InstanceWaits<Lane> instanceWaits;
     private final Consumer<Lane> relay;
     private final FailureRecorder recorder;
+    private final UnreadLane unread;
 
     public InboxDelivery(
             DeliveryContext context,
@@ -52,6 +53,7 @@ public final class InboxDelivery {
         this.instanceWaits = instanceWaits;
         this.relay = relay;
         this.recorder = new FailureRecorder(context);
+        this.unread = new UnreadLane(relay);
     }
 
     /** The result of a worker's try to deliver the next message of a lane (a "visit"). */
@@ -91,7 +93,9 @@ public final class InboxDelivery {
 
         /** Returns when a worker should next process the lane of a row that was changed. */
         static Next afterChange(InboxRow row, RowChange change) {
-            if (change.state() == MessageState.OPEN && change.nextAttempt() != null) {
+            if (UnreadLane.is(row.lane()) && change.reason() != Reason.INFRASTRUCTURE_FAILED) {
+                return AGAIN.afterProgress(); // the row has left the lane
+            } else if (change.state() == MessageState.OPEN && change.nextAttempt() != null) {
                 return in(Duration.between(row.now(), change.nextAttempt())).afterProgress();
             }
             boolean mayHaveFreedOthers = row.othersWaiting() != InboxRow.OthersWaiting.NONE
@@ -199,6 +203,8 @@ public final class InboxDelivery {
             return new Committed(Next.in(row.untilDue()));
         } else if (row.reason() == Reason.IN_WORK) {
             return new Committed(Next.IDLE, row);
+        } else if (unread.delays(session, row, visit.channel())) {
+            return new Committed(Next.in(LOCK_RETRY_DELAY));
         }
         return new Committed(finish(session, row, attempt.deliver(session, row, order, rekeying, writeKeys)));
     }
@@ -215,15 +221,17 @@ public final class InboxDelivery {
     }
 
     private Next finish(InboxSession session, InboxRow row, DeliveryAttempt.Result result) {
+        Reason reason = row.reason();
         if (result instanceof DeliveryAttempt.Changed changed) {
             return Next.afterChange(row, changed.change());
         } else if (result instanceof DeliveryAttempt.HeldBack) {
             return holdBack(session, row);
         } else if (result instanceof DeliveryAttempt.Moved moved) {
             AfterCommit.run(() -> relay.accept(moved.lane()));
+            reason = UnreadLane.hasReturned(row, moved.lane()) ? null : reason;
         }
         // The row stays open. Remove its IN_WORK mark now, before another node can mistake that for a crash.
-        session.inbox().unmark(row.seen(), row.reason());
+        session.inbox().unmark(row.seen(), reason);
         return Next.AGAIN;
     }
 

@@ -109,6 +109,9 @@ public final class LaneOrder {
     }
 
     private void findBarriers(List<Position> waiting) {
+        if (UnreadLane.is(lane)) {
+            return; // its messages have no key in common, and an operator may have parked one there
+        }
         if (isStrict(channel)) {
             waiting.stream().filter(row -> !row.heldBack()).forEach(barriers::add);
         }

@@ -10,17 +10,19 @@ import io.github.flowablepubsub.operations.RepairResult.Done;
 import io.github.flowablepubsub.operations.RepairResult.NotAsSeen;
 import io.github.flowablepubsub.store.InboxTransactions;
 import java.time.Duration;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a bulk retry or discard. It works page by page, so that memory use does not grow with the number of
- * messages. A discard starts with the newest message, because discarding an older message would release the messages
- * held back behind it.
+ * One call of a bulk retry or discard. It works page by page, and holds only the positions of the other messages. A
+ * retry starts with the message that was published first, because the relay delivers each as soon as it is open. A
+ * discard starts with the newest row, because discarding an older one would release the messages held back behind it.
  */
 final class BulkRepair {
     private static final int PAGE = 100;
@@ -72,20 +74,47 @@ final class BulkRepair {
         boolean newestFirst = kind == Kind.DISCARD;
         List<InboxMessage> newest = queries.newest(filter, Long.MAX_VALUE, 1).messages();
         long last = newest.isEmpty() ? 0 : newest.get(0).id();
-        int left = max;
+        List<Position> positions = new ArrayList<>();
         Long cursor = from;
-        while (cursor != null && left > 0) {
-            InboxPage page = queries.pageToRepair(filter, cursor, newestFirst, Math.min(left, PAGE));
+        while (cursor != null && positions.size() < max) {
+            InboxPage page = queries.pageToRepair(filter, cursor, newestFirst, Math.min(max - positions.size(), PAGE));
             cursor = page.next();
-            left -= page.messages().size();
             for (InboxMessage message : page.messages()) {
                 if (message.id() > last && !newestFirst) { // stored after this call began
-                    return result(null);
+                    cursor = null;
+                } else {
+                    positions.add(Position.of(message));
                 }
+            }
+        }
+        for (List<Long> page : Lists.partition(inSequence(positions), PAGE)) {
+            Map<Long, InboxMessage> matching = Maps.uniqueIndex(matching(page), InboxMessage::id);
+            List<InboxMessage> messages = page.stream()
+                    .flatMap(id -> Stream.ofNullable(matching.get(id)))
+                    .toList();
+            for (InboxMessage message : messages) {
                 count(change(message));
             }
         }
         return result(cursor);
+    }
+
+    private record Position(long id, OffsetDateTime publishedAt) {
+        static Position of(InboxMessage message) {
+            return new Position(message.id(), message.publishedAt());
+        }
+    }
+
+    /** Returns the rows' ids in the sequence in which they are changed. Pub/Sub may have delivered them in another. */
+    private List<Long> inSequence(List<Position> positions) {
+        Comparator<Position> byId = Comparator.comparingLong(Position::id);
+        return positions.stream()
+                .sorted(
+                        kind == Kind.DISCARD
+                                ? byId.reversed()
+                                : Comparator.comparing(Position::publishedAt).thenComparing(byId))
+                .map(Position::id)
+                .toList();
     }
 
     /**
@@ -99,11 +128,15 @@ final class BulkRepair {
             AuditTrail.requireOwn(transactions, continued, new OperatorAction(kind, actor, why));
         }
         operation = continued;
-        List<Long> ordered = ids.stream()
-                .distinct()
-                .sorted(kind == Kind.DISCARD ? Comparator.reverseOrder() : Comparator.naturalOrder())
-                .toList();
-        for (List<Long> page : Lists.partition(ordered, PAGE)) {
+        List<Position> positions = new ArrayList<>();
+        for (List<Long> page : Lists.partition(ids.stream().distinct().sorted().toList(), PAGE)) {
+            Map<Long, InboxMessage> matching = Maps.uniqueIndex(matching(page), InboxMessage::id);
+            for (long id : page) {
+                InboxMessage message = matching.get(id);
+                positions.add(message == null ? new Position(id, OffsetDateTime.MAX) : Position.of(message));
+            }
+        }
+        for (List<Long> page : Lists.partition(inSequence(positions), PAGE)) {
             Map<Long, InboxMessage> matching = Maps.uniqueIndex(matching(page), InboxMessage::id);
             for (long id : page) {
                 InboxMessage message = matching.get(id);

@@ -348,6 +348,28 @@ public interface InboxMapper {
     @Nullable
     Long oldestHeldBack(Lane lane, String eventKey);
 
+    // ---- reopened rows that lack their order key, and are still in a lane of their own
+
+    /**
+     * Selects those rows of a channel.
+     *
+     * @param byParameter whether the channel orders by one correlation parameter, so that a row with a correlation key
+     *     may still lack its order key
+     */
+    record Unread(ChannelId channel, boolean byParameter) {}
+
+    boolean isUnread(Unread which, long id);
+
+    boolean hasUnreadDueAt(Unread which, OffsetDateTime dueAt);
+
+    List<Long> unread(@Param("which") Unread which);
+
+    /** Moves those of the given rows that lack their order key to another lane, and returns their number. */
+    int moveUnread(Unread which, Collection<Long> ids, String to);
+
+    /** Changes the order key of a row, if it still is {@code from}. */
+    int moveBack(long id, String from, String to);
+
     // ---- paged scans for rows that are still WAITING although their reason to wait no longer applies
 
     /**

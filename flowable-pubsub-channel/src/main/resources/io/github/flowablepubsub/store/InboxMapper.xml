@@ -476,6 +476,48 @@
         <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
     </update>
 
+    <!--
+        A reopened row keeps its reason until its next attempt. A conflict is left out, because its keys have been read,
+        and its reason is the operator's permission to deliver it.
+    -->
+    <sql id="lacksOrderKey">
+        ATTEMPTS_ = 0 and LAST_ERROR_ is not null
+        and <include refid="pubsub.unindexed"><property name="column" value="REASON_"/></include> not in ('IN_WORK', 'DUPLICATE_CONFLICT')
+        and case when ORDER_KEY_ = concat('#', MESSAGE_ID_)
+            <if test="!which.byParameter()">and CORRELATION_KEY_ is null</if> then 1 else 0 end = 1
+    </sql>
+
+    <sql id="unreadRows">
+        from <include refid="pubsub.byDueTime"><property name="row" value="i"/></include>
+        where CHANNEL_KEY_ = #{which.channel.key} and CHANNEL_TENANT_ID_ = #{which.channel.tenantId} and STATE_ = 'OPEN'
+            and <include refid="lacksOrderKey"/>
+    </sql>
+
+    <select id="isUnread" resultType="boolean" flushCache="true">
+        select count(*) from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id} and <include refid="lacksOrderKey"/>
+    </select>
+
+    <select id="hasUnreadDueAt" resultType="boolean" flushCache="true">
+        <include refid="pubsub.select"/> count(*) from (select ID_ <include refid="unreadRows"/>
+            and NEXT_ATTEMPT_ = <include refid="pubsub.instant"><property name="parameter" value="dueAt"/></include> limit 1) u
+    </select>
+
+    <select id="unread" resultType="long" flushCache="true">
+        select ID_ <include refid="unreadRows"/> and NEXT_ATTEMPT_ is not null
+    </select>
+
+    <update id="moveUnread">
+        update ${prefix}FLW_PUBSUB_INBOX set ORDER_KEY_ = #{to}
+        where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = 'OPEN'
+            and <include refid="lacksOrderKey"/> and ID_ in
+        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </update>
+
+    <update id="moveBack">
+        update ${prefix}FLW_PUBSUB_INBOX set ORDER_KEY_ = #{to}
+        where ID_ = #{id} and <include refid="pubsub.unindexed"><property name="column" value="ORDER_KEY_"/></include> = #{from}
+    </update>
+
     <select id="oldestHeldBack" resultType="long" flushCache="true">
         select ID_ from <include refid="pubsub.waitingByLane"><property name="row" value="i"/></include>
         where CHANNEL_KEY_ = #{lane.channel.key} and CHANNEL_TENANT_ID_ = #{lane.channel.tenantId}
