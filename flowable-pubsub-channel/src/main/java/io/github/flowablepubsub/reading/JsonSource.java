@@ -25,8 +25,8 @@ record JsonSource(Parsers parsers) implements TreeSource {
 
     static JsonSource of(byte[] body, JsonFactory syntax) {
         if (!isUtf8(body)) {
-            throw new UnreadableException(
-                    "The body is not valid UTF-8 text, which JSON must be; fix the publisher's encoding, or set deserializerType");
+            throw new UnreadableException(target -> "The body is not valid UTF-8 text, which JSON must be; fix the "
+                    + target + "'s encoding, or set deserializerType");
         }
         return new JsonSource(() -> syntax.createParser(body));
     }
@@ -112,13 +112,13 @@ record JsonSource(Parsers parsers) implements TreeSource {
     private static UnreadableException malformed(IOException e) {
         if (e instanceof StreamConstraintsException) {
             return new UnreadableException(
-                    "A number or a name in the body is too long for the JSON parser; fix the publisher", e);
+                    target -> "A number or a name in the body is too long for the JSON parser; fix the " + target, e);
         }
         JsonLocation at = e instanceof JsonProcessingException json ? json.getLocation() : null;
         String where = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
         return new UnreadableException(
-                "The body is not valid JSON" + where
-                        + "; fix the publisher, or set deserializerType to the body's format",
+                target -> "The body is not valid JSON" + where + "; fix the " + target
+                        + ", or set deserializerType to the body's format",
                 e);
     }
 }
