@@ -11,9 +11,13 @@ import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
+import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +102,29 @@ public final class ReceiverQueries {
     /** Returns whether a message currently matches the event subscription of the given wait. */
     public boolean reaches(RegisteredChannel channel, ReadResult.Events reading, EnteredFor wait) {
         return search.matches(channel, reading).anyMatch(wait::is);
+    }
+
+    /**
+     * Returns another wait that an entered broadcast would reach, although that wait has had a message before.
+     *
+     * @param anyDelivered whether a message with this event and key was delivered, which must do for a case
+     */
+    public Optional<Subscription> answeredBefore(
+            RegisteredChannel channel, ReadResult.Events reading, EnteredFor wait, BooleanSupplier anyDelivered) {
+        AnsweredWaits answered = new AnsweredWaits(receivers.engine().getRuntimeService());
+        Set<List<String>> checked = new HashSet<>();
+        return reading.events().stream()
+                .filter(event -> channel.config().isBroadcast(event.getEventKey()))
+                .flatMap(event -> search
+                        .select(search.matches(channel, event), channel.config().policy(event.getEventKey()), wait)
+                        .chosen()
+                        .stream())
+                .filter(other ->
+                        !wait.is(other) && checked.add(Arrays.asList(Receivers.instance(other), other.getActivityId())))
+                .filter(other ->
+                        other.getProcessInstanceId() == null ? anyDelivered.getAsBoolean() : answered.include(other))
+                .findFirst()
+                .map(receivers::details);
     }
 
     /**

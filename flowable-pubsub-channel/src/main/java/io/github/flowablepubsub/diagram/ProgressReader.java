@@ -18,6 +18,7 @@ import io.github.flowablepubsub.store.ProgressMapper.ActivityCount;
 import io.github.flowablepubsub.store.ProgressMapper.ActivityTable;
 import io.github.flowablepubsub.store.ProgressMapper.Visit;
 import io.github.flowablepubsub.timeline.ActivityHistory;
+import io.github.flowablepubsub.version.BpmnElements;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -142,7 +143,7 @@ public final class ProgressReader {
                             && Objects.requireNonNull(visits.get(node.getId())).completed() > 0);
         }
         return node.getOutgoingFlows().stream()
-                .flatMap(ActivityHistory::recordedIds)
+                .flatMap(BpmnElements::recordedIds)
                 .anyMatch(visits::containsKey);
     }
 

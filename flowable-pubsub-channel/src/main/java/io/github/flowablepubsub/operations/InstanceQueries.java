@@ -2,13 +2,16 @@ package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.store.InboxSession;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,13 +34,19 @@ public interface InstanceQueries {
      * @param channels the channels that may deliver the awaited message, the likeliest first
      * @param lasting whether the receiver may keep waiting after a delivery, as a non-interrupting event or a case
      *     listener does
+     * @param recentEvents the events that each of the channels has received lately; empty if there is only one channel
      */
     record Awaited(
             WaitingInstance waiting,
             String tenant,
             Map<String, String> values,
             List<RegisteredChannel> channels,
-            boolean lasting) {
+            boolean lasting,
+            Map<ChannelId, Set<String>> recentEvents) {
+
+        boolean hasComeOn(RegisteredChannel channel) {
+            return recentEvents.getOrDefault(channel.id(), Set.of()).contains(Keys.indexed(eventOn(channel)));
+        }
 
         /**
          * Returns the event key that the awaited message has on the given channel. If the instance waits for a plain

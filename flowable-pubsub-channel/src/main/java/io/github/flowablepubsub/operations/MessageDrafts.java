@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.operations;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.base.Strings;
 import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.channel.ChannelConfig;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 /** Drafts the message that an instance waits for, from the event definition and the channel definition. */
 record MessageDrafts(EventDefinitions definitions) {
 
+    /** What a pasted value brings along unseen. */
+    private static final CharMatcher PADDING = CharMatcher.whitespace().or(CharMatcher.anyOf("\u200b\ufeff"));
+
     /** Gives a draft its id. */
     interface DraftIds {
         /**
@@ -56,13 +60,18 @@ record MessageDrafts(EventDefinitions definitions) {
         List<RegisteredChannel> channels = withoutDeadLetterChannels(awaited.channels()).stream()
                 .sorted(likeliestFirst)
                 .toList();
-        List<ChannelId> ids = channels.stream().map(RegisteredChannel::id).toList();
-        if (chosen != null && !ids.contains(chosen)) {
-            throw new IllegalArgumentException("Channel " + chosen + " does not bring this message, allowed: " + ids);
+        List<ChannelId> allowed = channels.stream().map(RegisteredChannel::id).toList();
+        if (chosen != null && !allowed.contains(chosen)) {
+            throw new IllegalArgumentException(
+                    "Channel " + chosen + " does not bring this message, allowed: " + allowed);
         }
-        RegisteredChannel channel = channels.get(chosen == null ? 0 : ids.indexOf(chosen));
-        boolean guessed =
-                chosen == null && channels.size() > 1 && likeliestFirst.compare(channel, channels.get(1)) == 0;
+        List<RegisteredChannel> known = channels.stream()
+                .filter(each -> names(each.config(), awaited.eventOn(each)) || awaited.hasComeOn(each))
+                .toList();
+        List<RegisteredChannel> offered = known.isEmpty() ? channels : known;
+        List<ChannelId> ids = offered.stream().map(RegisteredChannel::id).toList();
+        RegisteredChannel channel = chosen == null ? offered.get(0) : channels.get(allowed.indexOf(chosen));
+        boolean guessed = chosen == null && offered.size() > 1 && likeliestFirst.compare(channel, offered.get(1)) == 0;
         ChannelConfig config = channel.config();
         String event = awaited.eventOn(channel);
         EventModel model = null;
@@ -84,9 +93,13 @@ record MessageDrafts(EventDefinitions definitions) {
         Mapping mapping = config.mapping(event);
         List<MessageDraft.Field> fields = new ArrayList<>();
         for (EventPayload field : enterable(config, model, values)) {
-            String value = Strings.emptyToNull(values.getOrDefault(field.getName(), keyValue(config, awaited, field)));
+            String awaitedValue = keyValue(config, awaited, field);
+            String typed = values.getOrDefault(field.getName(), awaitedValue);
+            // The instance's own key may have padding, which its message then needs too.
+            String value =
+                    Strings.emptyToNull(typed == null || typed.equals(awaitedValue) ? typed : PADDING.trimFrom(typed));
             String type = Objects.requireNonNullElse(field.getType(), "string");
-            boolean required = mapping.required().contains(field.getName()) || keyValue(config, awaited, field) != null;
+            boolean required = mapping.required().contains(field.getName()) || awaitedValue != null;
             fields.add(new MessageDraft.Field(field.getName(), type, field.isCorrelationParameter(), value, required));
             if (value != null) {
                 message.field(mapping, field, value);

@@ -27,10 +27,11 @@ public final class JsonMessageWriter {
     private final Map<String, String> attributes = new TreeMap<>();
 
     /**
-     * Writes a field. Text that does not fit a scalar type is written as text, so that the channel reports the type
-     * error when it reads the message.
+     * Writes a field. Text that does not fit its type is written as text, so that the channel reports the type error
+     * when it reads the message.
      *
-     * @throws IllegalArgumentException if the text of a {@code json} field is not JSON
+     * @throws IllegalArgumentException if the text of a {@code json} field is not JSON, or a whole number has
+     *     more than digits: a person may mean 1000 by {@code 1.000}
      */
     public void field(Mapping mapping, EventPayload field, String text) {
         Source first = mapping.firstSource(field, false);
@@ -79,6 +80,10 @@ public final class JsonMessageWriter {
     private static JsonElement typed(EventPayload field, String text) {
         if ("json".equals(field.getType())) {
             return parse(field, text);
+        } else if (("integer".equals(field.getType()) || "long".equals(field.getType()))
+                && !text.matches("[+-]?\\d+")) {
+            throw new IllegalArgumentException(
+                    "The field " + field.getName() + " must be a whole number without separators, such as 1000");
         }
         Object exact = FieldTypes.isStandard(field.getType()) ? FieldTypes.exact(field.getType(), text) : null;
         if (exact instanceof Number) {

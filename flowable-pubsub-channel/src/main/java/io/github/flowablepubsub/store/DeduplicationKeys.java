@@ -2,10 +2,12 @@ package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.reading.JsonValues;
 import io.github.flowablepubsub.store.InboxMapper.Holder;
 import io.github.flowablepubsub.store.MessageStore.Deduplicated;
 import io.github.flowablepubsub.store.MessageStore.KeyPolicy;
@@ -270,10 +272,27 @@ public final class DeduplicationKeys {
             return null;
         } else if (event != null && first.eventKey() != null && !event.equals(first.eventKey())) {
             return "event";
-        } else if (!NewMessages.hasBodyOf(message, first.bodyHash())) {
+        }
+        String hash = comparableHash(message, first);
+        if (!NewMessages.haveSameBody(hash, first.bodyHash())) {
             return "body";
         }
-        return message.bodyHash().equals(first.bodyHash()) ? null : "header payload";
+        return hash.equals(first.bodyHash()) ? null : "header payload";
+    }
+
+    /** An operator can't match the publisher's layout, so an entered message is compared by its JSON values. */
+    private String comparableHash(NewMessage message, Holder first) {
+        Long row = first.rowId();
+        if (row == null
+                || !(first.messageId().startsWith(InboxMessage.ENTERED)
+                        || message.messageId().startsWith(InboxMessage.ENTERED))) {
+            return message.bodyHash();
+        }
+        InboxContent held = session.operators().content(row);
+        return held != null
+                        && JsonValues.areEqual(held.body(), message.content().body())
+                ? NewMessages.hashWith(message, held.body())
+                : message.bodyHash();
     }
 
     private String conflict(NewMessage message, Holder first) {

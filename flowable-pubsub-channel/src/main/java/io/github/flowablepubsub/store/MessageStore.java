@@ -17,12 +17,15 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 
@@ -202,6 +205,20 @@ public final class MessageStore {
             return byId;
         }
         return new DeduplicationKeys(session, channels, policy).take(byId.fresh(), byId.duplicateIds());
+    }
+
+    /** Returns the row that holds a message's deduplication key, without taking or releasing a key. */
+    public Optional<Long> holderOfKey(InboxSession session, NewMessage message, KeyPolicy policy) {
+        if (message.dedupKey() == null) {
+            return Optional.empty();
+        }
+        List<String> keys = List.of(message.dedupKey());
+        long window = TimeUnit.MICROSECONDS.convert(policy.window());
+        return withPredecessors(message.channel(), predecessors).stream()
+                .flatMap(channel -> session.inbox().keyHolders(channel, keys, window).stream())
+                .filter(holder -> !holder.free())
+                .flatMap(holder -> Stream.ofNullable(holder.rowId()))
+                .findFirst();
     }
 
     /**

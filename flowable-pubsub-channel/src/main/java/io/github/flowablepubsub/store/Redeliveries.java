@@ -130,7 +130,7 @@ final class Redeliveries {
             return true;
         }
         return apart.compareTo(tolerance) <= 0
-                && NewMessages.hasBodyOf(message, other.bodyHash())
+                && NewMessages.haveSameBody(message.bodyHash(), other.bodyHash())
                 && (other.cleared() || published(message.content().attributes()).equals(published(other.attributes())));
     }
 

@@ -10,6 +10,7 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
 import io.github.flowablepubsub.store.ProgressMapper.ActivityTable;
 import io.github.flowablepubsub.store.ProgressMapper.Run;
+import io.github.flowablepubsub.version.BpmnElements;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -51,13 +52,6 @@ public final class ActivityHistory {
         this.table = instance.ended() == null ? ActivityTable.ACT_RU_ACTINST : ActivityTable.ACT_HI_ACTINST;
         this.allRuns = readRuns(session);
         this.runs = Multimaps.index(allRuns, Run::activity);
-    }
-
-    /**
-     * Returns the ids under which Flowable may record a sequence flow: its own id, or the id generated if it has none.
-     */
-    public static Stream<String> recordedIds(SequenceFlow flow) {
-        return Stream.of(flow.getId(), "_flow_" + flow.getSourceRef() + "__" + flow.getTargetRef());
     }
 
     InstanceRow instance() {
@@ -151,6 +145,8 @@ public final class ActivityHistory {
     }
 
     private Stream<Instant> taken(SequenceFlow flow) {
-        return recordedIds(flow).flatMap(id -> runs.get(id).stream()).map(Run::started);
+        return BpmnElements.recordedIds(flow)
+                .flatMap(id -> runs.get(id).stream())
+                .map(Run::started);
     }
 }

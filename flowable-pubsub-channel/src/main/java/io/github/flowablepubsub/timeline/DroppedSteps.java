@@ -6,6 +6,7 @@ import com.google.common.collect.Multiset;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.Run;
+import io.github.flowablepubsub.version.BpmnElements;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,7 +39,7 @@ final class DroppedSteps {
         for (FlowNode node : history.nodes()) {
             nodes.put(node.getId(), node);
             node.getIncomingFlows().stream()
-                    .flatMap(ActivityHistory::recordedIds)
+                    .flatMap(BpmnElements::recordedIds)
                     .forEach(flow -> targets.put(flow, node.getId()));
         }
     }

@@ -3,11 +3,13 @@ package io.github.flowablepubsub.version;
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
 import java.util.List;
+import java.util.stream.Stream;
 import org.flowable.bpmn.model.Event;
 import org.flowable.bpmn.model.EventDefinition;
 import org.flowable.bpmn.model.ExtensionElement;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.ReceiveTask;
+import org.flowable.bpmn.model.SequenceFlow;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the settings of BPMN elements that Flowable's versions keep in different places. */
@@ -53,5 +55,12 @@ public final class BpmnElements {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("Can't call " + getter + " of " + element.getClass(), e);
         }
+    }
+
+    /**
+     * Returns the ids under which Flowable may record a sequence flow: its own id, or the id generated if it has none.
+     */
+    public static Stream<String> recordedIds(SequenceFlow flow) {
+        return Stream.of(flow.getId(), "_flow_" + flow.getSourceRef() + "__" + flow.getTargetRef());
     }
 }

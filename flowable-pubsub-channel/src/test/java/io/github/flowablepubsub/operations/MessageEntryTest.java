@@ -185,7 +185,8 @@ class MessageEntryTest {
                 service.draft(instance, wait.subscription(), null, Map.of()).orElseThrow();
 
         assertThat(draft.channel().key()).isEqualTo(event);
-        assertThat(draft.channels()).map(ChannelId::key).containsExactly(event, "a-" + event);
+        assertThat(draft.channels()).map(ChannelId::key).containsExactly(event);
+        assertThat(draft("a-" + event, instance).channel().key()).as("chosen").isEqualTo("a-" + event);
         assertThat(draft.channelGuessed()).isFalse();
         assertThat(wait.expectedBy()).isEqualTo(wait.since().plus(Duration.ofHours(1)));
     }
@@ -210,7 +211,10 @@ class MessageEntryTest {
         String body = "{\"type\": \"unnamed\", \"auftragId\": \"other\"}";
         lab.inbox.messageInState(lab.publish("second", body), "WAITING");
         assertThat(draft.get().channelGuessed()).isFalse();
-        assertThat(draft.get().channel().key()).isEqualTo("second");
+        assertThat(draft.get().channels()).map(ChannelId::key).containsExactly("second");
+
+        deployChannel("third", "'policy': {'events': {'unnamed': {}}}");
+        assertThat(draft.get().channels()).map(ChannelId::key).containsExactly("third", "second");
     }
 
     @ParameterizedTest

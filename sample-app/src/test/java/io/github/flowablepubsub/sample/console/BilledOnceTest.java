@@ -159,7 +159,8 @@ class BilledOnceTest extends ConsoleFixture {
         open("R-1", "has been overdue");
         browser.click(ADVISED);
         browser.click(By.xpath("//dialog//button[.='Preview']"));
-        browser.textWith("auftragId string, key, required.*erledigtePositionen\\s+blank");
+        browser.textWith("erledigtePositionen integer, required.*can't be read.*erledigtePositionen");
+        assertThat(texts("dialog .main:disabled")).hasSize(1);
         browser.wholePictures("enter-blank");
         preview(1);
 

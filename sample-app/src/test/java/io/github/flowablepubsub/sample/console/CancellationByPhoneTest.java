@@ -106,8 +106,11 @@ class CancellationByPhoneTest extends ConsoleFixture {
         String other = ship("S-2", 2);
 
         openEntry(shipment, "parcelDelivered for S-1-1");
-        assertThat(texts("dialog option:checked")).containsExactly("shipments");
+        assertThat(texts("dialog option"))
+                .as("only one channel names the event")
+                .isEmpty();
         assertThat(texts("dialog fieldset label")).anyMatch(label -> label.matches("amount.*required"));
+        assertThat(texts("dialog label:has(:focus)")).singleElement().asString().startsWith("amount");
         type("amount", "30");
         preview();
         enter();
@@ -196,9 +199,11 @@ class CancellationByPhoneTest extends ConsoleFixture {
 
         assertThat(texts("dialog option:checked")).containsExactly("Choose a channel");
         assertThat(texts("dialog button:enabled")).containsExactly("Cancel");
+        assertThat(texts("dialog select:focus")).isEmpty();
         browser.wholePictures("phone-channel");
         Accessibility.check(browser);
         browser.click(By.xpath("//dialog//option[.='shipments']"));
+        soon().until(() -> texts("dialog fieldset label:has(:focus)").size() == 1);
         preview();
         assertThat(texts("dialog option:checked")).containsExactly("shipments");
         enter();

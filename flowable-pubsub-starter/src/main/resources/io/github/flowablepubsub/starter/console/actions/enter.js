@@ -60,7 +60,8 @@ function askForChannel(wait, draft, notice) {
     "because each has its own required fields and recognizes only its own duplicates.";
   const button = mainButton("Enter the message");
   button.disabled = true;
-  const content = [notice, el("p", {}, why), showChannel(wait, draft)];
+  const question = el("p", { tabindex: -1, autofocus: true }, why);
+  const content = [notice, question, showChannel(wait, draft)];
   return confirmChange({ title: entryTitle(wait), content, button, needsReason: true });
 }
 
@@ -167,6 +168,9 @@ function messageForm(wait, draft, changed) {
     { payload: draft.body, attributes: JSON.stringify(draft.attributes) },
     typed,
   );
+  // The dialog would focus the list of channels, where typing chooses another channel.
+  const first = draft.problem ? body : (inputs.find(({ value }) => !value) ?? inputs[0]);
+  first?.toggleAttribute("autofocus", true);
   const base64 = el("input", { type: "checkbox", name: "payloadIsBase64", value: "true", change: typed });
   const values = () =>
     JSON.stringify(Object.fromEntries(draft.fields.map(({ name }, index) => [name, inputs[index].value])));
