@@ -8,11 +8,14 @@ import com.google.common.base.Strings;
 import com.google.common.base.Utf8;
 import com.google.common.collect.Streams;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.definitions.StoredEvents;
 import io.github.flowablepubsub.reading.JsonFiles;
+import io.github.flowablepubsub.store.StoredDefinition.Kind;
 import io.github.flowablepubsub.support.Causes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.flowable.common.engine.api.FlowableIllegalArgumentException;
 import org.flowable.common.engine.impl.context.Context;
@@ -102,7 +105,7 @@ public final class DefinitionFiles {
         return String.valueOf(registry.getXmlEncoding()).matches("(?i)utf-?8");
     }
 
-    static void prepare(EventResourceEntity file) {
+    static void prepare(EventResourceEntity file, String tenantId) {
         if (!isDefinition(file)) {
             return;
         }
@@ -114,18 +117,33 @@ public final class DefinitionFiles {
             throw new FlowableIllegalArgumentException(name + " " + JsonFiles.NOT_UTF8);
         }
         String text = new String(file.getBytes(), StandardCharsets.UTF_8);
-        if (event) {
-            checkEvent(name, text, registry.getEventJsonConverter());
-        } else {
-            checkChannel(name, text, registry.getChannelJsonConverter());
-        }
-    }
-
-    private static void checkEvent(String file, String text, EventJsonConverter flowable) {
-        JsonNode json = parse(file, text, flowable::convertToEventModel);
+        EventJsonConverter events = registry.getEventJsonConverter();
+        ChannelJsonConverter channels = registry.getChannelJsonConverter();
+        JsonNode json = parse(name, text, event ? events::convertToEventModel : channels::convertToChannelModel);
         if (json == null) {
             return;
         }
+        Optional<String> repeated = event || isPubSub(json) ? RepeatedMembers.problem(text) : Optional.empty();
+        if (repeated.isPresent()) {
+            // An application may deploy its unchanged files at each start, or go back to its previous release.
+            Kind kind = event ? Kind.EVENT : Kind.CHANNEL;
+            if (!StoredEvents.hasVersion(registry, kind, json.path("key").asText(), tenantId, file)) {
+                throw new FlowableIllegalArgumentException(name + " " + repeated.get());
+            }
+            log.warn("{} {}", name, repeated.get());
+        }
+        if (event) {
+            checkEvent(name, text, json, events);
+        } else {
+            checkChannel(name, text, json, channels);
+        }
+    }
+
+    private static boolean isPubSub(JsonNode channel) {
+        return channel.path("type").asText().equals(PubSubInboundChannelModel.TYPE);
+    }
+
+    private static void checkEvent(String file, String text, JsonNode json, EventJsonConverter flowable) {
         if (!json.hasNonNull("key")) {
             throw new FlowableIllegalArgumentException(file + " has no key; it must be a JSON object with a \"key\"");
         }
@@ -142,15 +160,10 @@ public final class DefinitionFiles {
         }
     }
 
-    private static void checkChannel(String file, String text, ChannelJsonConverter flowable) {
-        JsonNode json = parse(file, text, flowable::convertToChannelModel);
-        if (json == null) {
-            return;
-        }
+    private static void checkChannel(String file, String text, JsonNode json, ChannelJsonConverter flowable) {
         Context.getCommandContext()
                 .addAttribute(FILE_OF_CHANNEL + json.path("key").asText(""), file);
-        boolean ours = json.path("type").asText().equals(PubSubInboundChannelModel.TYPE);
-        if (ours && json.path("channelType").asText().matches("inbound|outbound")) {
+        if (isPubSub(json) && json.path("channelType").asText().matches("inbound|outbound")) {
             requireValid(file, text, flowable);
         } else {
             requireAccepted(

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.channel;
 
+import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.definitions.PluginDeployer;
 import java.util.ArrayList;
@@ -50,7 +51,10 @@ public record PubSubChannelValidator(@Nullable ChannelConfigReader reader) imple
     public void deploy(EventDeploymentEntity deployment) {
         Context.getCommandContext().addAttribute(DEPLOYED_BEFORE, !deployment.isNew());
         if (deployment.isNew() && deployment.getResources() != null) {
-            deployment.getResources().values().forEach(DefinitionFiles::prepare);
+            deployment
+                    .getResources()
+                    .values()
+                    .forEach(file -> DefinitionFiles.prepare(file, Strings.nullToEmpty(deployment.getTenantId())));
         }
     }
 

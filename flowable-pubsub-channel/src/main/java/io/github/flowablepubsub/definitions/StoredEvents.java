@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.definitions;
 
+import com.google.common.base.Strings;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.MapMaker;
@@ -7,10 +8,13 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.store.StoredDefinition;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;
 import java.nio.charset.Charset;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableException;
+import org.flowable.eventregistry.api.EventRepositoryService;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.eventregistry.impl.deployer.EventDefinitionDeployer;
 import org.flowable.eventregistry.impl.parser.EventDefinitionParseFactory;
@@ -91,9 +95,33 @@ public final class StoredEvents {
      * @throws FlowableException if the file is missing
      */
     public static String file(EventRegistryEngineConfiguration registry, StoredDefinition definition) {
-        EventResourceEntity file = registry.getCommandExecutor().execute(command -> registry.getResourceEntityManager()
-                .findResourceByDeploymentIdAndResourceName(definition.deploymentId(), definition.resource()));
-        return text(registry, file);
+        return text(registry, resource(registry, definition.deploymentId(), definition.resource()));
+    }
+
+    /** Returns whether any stored version of an event or a channel has the same content as this file. */
+    public static boolean hasVersion(
+            EventRegistryEngineConfiguration registry,
+            Kind kind,
+            String key,
+            String tenantId,
+            EventResourceEntity file) {
+        EventRepositoryService repository = registry.getEventRepositoryService();
+        Stream<Map.Entry<String, String>> resourceByDeployment = kind == Kind.EVENT
+                ? repository.createEventDefinitionQuery().eventDefinitionKey(key).list().stream()
+                        .filter(event -> tenantId.equals(Strings.nullToEmpty(event.getTenantId())))
+                        .map(event -> Map.entry(event.getDeploymentId(), event.getResourceName()))
+                : repository.createChannelDefinitionQuery().channelDefinitionKey(key).list().stream()
+                        .filter(channel -> tenantId.equals(Strings.nullToEmpty(channel.getTenantId())))
+                        .map(channel -> Map.entry(channel.getDeploymentId(), channel.getResourceName()));
+        return resourceByDeployment
+                .flatMap(stored -> Stream.ofNullable(resource(registry, stored.getKey(), stored.getValue())))
+                .anyMatch(stored -> Arrays.equals(stored.getBytes(), file.getBytes()));
+    }
+
+    private static @Nullable EventResourceEntity resource(
+            EventRegistryEngineConfiguration registry, String deploymentId, String name) {
+        return registry.getCommandExecutor().execute(command -> registry.getResourceEntityManager()
+                .findResourceByDeploymentIdAndResourceName(deploymentId, name));
     }
 
     /**
