@@ -62,9 +62,6 @@ final class EngineInstanceQueries implements InstanceQueries {
     @Override
     public Waits waiting(Waits.Filter filter, @Nullable String after, int limit) {
         WaitCursor cursor = after == null ? null : WaitQuery.cursor(after);
-        if (filter.overdue() && !WaitQuery.anyLimit(channels)) {
-            return WaitQuery.none(channels);
-        }
         return transactions.call(session -> new WaitQuery(session, channels, null, filter).page(cursor, limit));
     }
 

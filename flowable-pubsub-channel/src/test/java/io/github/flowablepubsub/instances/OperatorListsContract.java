@@ -228,6 +228,37 @@ interface OperatorListsContract {
                 .containsExactly(tuple(without, true));
     }
 
+    @Test
+    default void anInstanceThatWaitsWithANullKeyIsOverdueAtOnce_whateverExpectWithinSays() {
+        Map<String, String> policies =
+                Map.of("unlimited", "{}", "zero", "{\"expectWithin\": \"PT0S\"}", "day", "{\"expectWithin\": \"P1D\"}");
+        policies.forEach((limit, policy) -> {
+            String name = "nullKey-" + limit;
+            deployEvent(name, policy);
+            lab().node.deployProcess(Models.chain(name, Models.catchEvent("wait", name)));
+            String healthy = start(name, name + "-1");
+            String keyless = start(name, Collections.singletonMap("auftragId", null));
+
+            Waits all = service().waiting(ofProcess(name), null, 10);
+            assertThat(all.instances())
+                    .extracting(WaitingInstance::instance, WaitingInstance::overdue)
+                    .containsExactlyInAnyOrder(tuple(keyless, true), tuple(healthy, false));
+            assertThat(all.overdueCount()).isOne();
+            Waits overdue = service().waiting(new Waits.Filter(name, null, null, null, true), null, 10);
+            assertThat(overdue.byChannel().values()).containsExactly(1L);
+            assertThat(overdue.instances()).singleElement().satisfies(wait -> {
+                assertThat(wait.instance()).isEqualTo(keyless);
+                assertThat(wait.expectedBy()).isEqualTo(wait.since());
+            });
+            assertThat(service()
+                            .waiting(new Waits.Filter(name, null, null, Duration.ofHours(1), true), null, 10)
+                            .instances())
+                    .isEmpty();
+            lab().node.engine.getRuntimeService().deleteProcessInstance(keyless, "test");
+            lab().node.engine.getRuntimeService().deleteProcessInstance(healthy, "test");
+        });
+    }
+
     /**
      * Parses JSON with the engine's ObjectMapper. Uses reflection because Flowable 7 and 8 use different major versions
      * of Jackson.

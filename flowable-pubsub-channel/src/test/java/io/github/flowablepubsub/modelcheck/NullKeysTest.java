@@ -10,6 +10,7 @@ import static io.github.flowablepubsub.modelcheck.Snippets.receives;
 import static io.github.flowablepubsub.modelcheck.Snippets.waitFor;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.lab.CaseLab;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
@@ -73,7 +74,7 @@ class NullKeysTest extends SharedShop {
     }
 
     @Test
-    void restartingTheWaitingActivityRepairsANullCorrelationKey() {
+    void aNullKeyAlertsWithoutATimeLimit_untilTheWaitingActivityIsRestarted() {
         deploy(
                 fixed("paid", ""),
                 event("paid"),
@@ -81,6 +82,9 @@ class NullKeysTest extends SharedShop {
         start("repair", null);
         RuntimeService runtime = shop.node.engine.getRuntimeService();
         EventSubscription before = runtime.createEventSubscriptionQuery().singleResult();
+        Lab.eventually("the alert names the cause", () -> log.all().stream()
+                .anyMatch(line -> line.contains("Instance overdue: " + before.getProcessInstanceId())
+                        && line.contains("null key")));
 
         runtime.setVariable(before.getProcessInstanceId(), "orderId", "SO-1");
         runtime.createChangeActivityStateBuilder()
@@ -90,6 +94,7 @@ class NullKeysTest extends SharedShop {
 
         assertThat(runtime.createEventSubscriptionQuery().singleResult().getConfiguration())
                 .isEqualTo(shop.registry().getEventRegistry().generateKey(Map.of("orderId", "SO-1")));
+        assertThat(shop.node.pubsub.inbox().overdue(10).instances()).isEmpty();
     }
 
     @Test
@@ -104,6 +109,10 @@ class NullKeysTest extends SharedShop {
         start("order", "");
 
         assertThat(warnings()).hasSize(2).noneMatch(line -> line.contains("shipped"));
+        assertThat(shop.node.pubsub.inbox().overdue(10).instances())
+                .as("a boundary event is optional")
+                .extracting(WaitingInstance::activity)
+                .containsExactly("left");
     }
 
     @Test
@@ -127,6 +136,7 @@ class NullKeysTest extends SharedShop {
 
             lab.startCase("claim", "");
             assertThat(warnings()).singleElement().asString().contains("at wait in claim ", "${auftragId}");
+            assertThat(lab.node.pubsub.inbox().overdue(10).instances()).hasSize(1);
         }
     }
 }

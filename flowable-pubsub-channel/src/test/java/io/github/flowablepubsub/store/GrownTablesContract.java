@@ -143,7 +143,7 @@ abstract class GrownTablesContract {
         List<String> hashes =
                 IntStream.range(0, LIST).mapToObj(GrownTables::hash).toList();
         Instant later = Instant.now().plus(Duration.ofDays(2));
-        List<Cutoff> all = List.of(new Cutoff(Set.of(EVENT), Set.of("wait"), null, later));
+        List<Cutoff> all = List.of(new Cutoff(Set.of(EVENT), Set.of("wait"), null, later, null));
         int max = 10 * LIST;
         return List.of(
                 query("variableTexts", max, LIST, sql -> instances(sql).variableTexts(ids, NAMES, INSTANCES)),

@@ -29,7 +29,7 @@ final class InstanceGauges {
     InstanceGauges(MeterRegistry registry, PubSubRuntime runtime) {
         this.runtime = runtime;
         this.overdue = MultiGauge.builder("flowable.pubsub.instances.overdue")
-                .description("instances that have waited for longer than policy.expectWithin")
+                .description("instances that have waited for longer than policy.expectWithin, or wait with a null key")
                 .register(registry);
         this.sends = MultiGauge.builder("flowable.pubsub.sends")
                 .description("events that send tasks have not published yet")
