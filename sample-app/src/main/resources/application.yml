@@ -14,8 +14,6 @@ spring:
 # Pub/Sub: in this process, unless flowable.pubsub.emulator-host, PUBSUB_EMULATOR_HOST or flowable.pubsub.project-id is set.
 flowable:
   pubsub:
-    model-check:
-      mode: fail
     relay:
       # How soon a repair by SQL is seen; the default is 5s.
       sweep-interval: 1s

@@ -10,6 +10,7 @@ import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.modelcheck.ModelCheckMode;
 import io.github.flowablepubsub.operations.DoubleToken;
 import io.github.flowablepubsub.operations.MessageDraft;
 import io.github.flowablepubsub.operations.PubSubInboxService;
@@ -58,6 +59,7 @@ final class Repairs implements AutoCloseable {
         pubSub.createTopic("orders");
         pubSub.createSubscription("orders-sub", "orders");
         var plugin = new PubSubEngineConfigurator(new PubSubSettings()
+                .setModelCheckMode(ModelCheckMode.WARN) // some repairs need a faulty model
                 .setConnection(PubSubConnection.toEmulator(PubSubServer.PROJECT, pubSub.endpoint())));
         var events = new StandaloneEventRegistryEngineConfiguration();
         events.setBeans(new HashMap<>(Map.of("noSpam", new NoSpam())));

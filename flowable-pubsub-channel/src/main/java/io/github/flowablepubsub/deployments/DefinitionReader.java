@@ -165,6 +165,22 @@ final class DefinitionReader {
                 this::dropped);
     }
 
+    /** Returns only these channels, with the given events in addition to, or in place of, the stored events. */
+    Deployed withoutModels(List<ChannelFile> channels, List<EventFile> newEvents) {
+        List<EventFile> events = new ArrayList<>(newEvents);
+        List<Origin> unreadable = new ArrayList<>();
+        for (StoredDefinition stored : LatestDefinitions.all(registry, Kind.EVENT)) {
+            Origin origin = Definition.origin(stored.resource(), stored.tenantId(), stored.key());
+            if (newEvents.stream()
+                    .map(EventFile::origin)
+                    .noneMatch(other ->
+                            other.key().equals(origin.key()) && other.tenantId().equals(origin.tenantId()))) {
+                event(stored, origin).ifPresentOrElse(events::add, () -> unreadable.add(origin));
+            }
+        }
+        return new Deployed(List.of(), events, unreadable, channels, this::fallbackTenant, Set.of(), false, Set::of);
+    }
+
     /** Parses only the listed processes and cases. */
     List<Model> models(Listing listing) {
         return listing.models().stream().map(this::model).toList();

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.flowable.eventregistry.impl.persistence.entity.EventDeploymentEntity;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,7 +83,8 @@ public final class ModelCheck {
             InstantSource clock) {
         this.reader = new DefinitionReader(engine, registry, hasAppConsumers);
         this.olderReader = new DefinitionReader(engine, registry, hasAppConsumers);
-        this.guard = new DeploymentGuard(new DefinitionReader(engine, registry, hasAppConsumers), ignored);
+        this.guard =
+                new DeploymentGuard(new DefinitionReader(engine, registry, hasAppConsumers), registry, mode, ignored);
         this.mode = mode;
         this.ignored = ignored;
         this.clock = clock;
@@ -107,10 +109,21 @@ public final class ModelCheck {
         }
     }
 
-    /** In the mode {@code FAIL}, checks the deployments of a process or CMMN engine before they commit. */
+    /** Checks the deployments of a process or CMMN engine before they commit, if the mode may refuse them. */
     public void guardDeployments(AbstractEngineConfiguration engine) {
-        if (mode == ModelCheckMode.FAIL) {
+        if (mode == ModelCheckMode.REFUSE || mode == ModelCheckMode.FAIL) {
             EngineDeployers.addLast(engine, guard);
+        }
+    }
+
+    /**
+     * Checks a new deployment of the event registry before Flowable reads it.
+     *
+     * @throws ModelCheckException if the mode is {@code REFUSE}, and a channel has a new error
+     */
+    public void checkChannels(EventDeploymentEntity deployment) {
+        if (mode == ModelCheckMode.REFUSE) {
+            guard.checkChannels(deployment);
         }
     }
 
@@ -185,9 +198,7 @@ public final class ModelCheck {
     }
 
     private static void log(ModelFinding finding) {
-        boolean certain =
-                finding.severity() == Severity.ERROR || finding.code() == ModelFinding.Code.LOSING_BRANCH_SETS_VARIABLE;
-        if (certain) {
+        if (finding.severity() == Severity.ERROR) {
             log.warn("Model check: {}", describe(finding));
         } else {
             log.info("Model hint, which may be wrong: {}", describe(finding));

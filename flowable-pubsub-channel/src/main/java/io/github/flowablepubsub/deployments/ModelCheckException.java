@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.flowable.common.engine.api.FlowableException;
 
-/**
- * Thrown to fail the application's start-up or a deployment when the model check finds errors in the mode {@code fail}.
- */
+/** Thrown to fail the application's start-up or a deployment when the model check finds errors. */
 @Internal
 public final class ModelCheckException extends FlowableException {
 
@@ -50,6 +48,17 @@ public final class ModelCheckException extends FlowableException {
                         + " before it stay deployed, such as this release's channels and events. If you have changed"
                         + " those, see docs/model-check.md#a-refused-release for the way back: it begins with a"
                         + " restart of the previous release.");
+    }
+
+    static ModelCheckException newErrors(List<ModelFinding> errors, boolean atStart) {
+        String next = atStart
+                ? "Files that were deployed before it stay deployed, such as this release's channels and events. To go"
+                        + " back, restart a node of the previous release, which deploys its files again."
+                : "If it needs a new version of an event or channel, deploy that first.";
+        return new ModelCheckException(
+                "A deployment is refused, because it brings new errors of the model check:",
+                errors,
+                "This deployment is rolled back. " + next + " See docs/model-check.md#a-refused-release");
     }
 
     /** Returns the first line of the exception message. */

@@ -24,6 +24,7 @@ import org.flowable.common.engine.api.Engine;
 import org.flowable.common.engine.api.engine.EngineLifecycleListener;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.flowable.eventregistry.impl.persistence.entity.EventDeploymentEntity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -246,6 +247,10 @@ public final class PubSubRuntime implements EngineLifecycleListener {
 
     void guardDeployments(AbstractEngineConfiguration engine) {
         node.modelCheck.guardDeployments(engine);
+    }
+
+    void checkChannels(EventDeploymentEntity deployment) {
+        node.modelCheck.checkChannels(deployment);
     }
 
     void modelsDeployed() {

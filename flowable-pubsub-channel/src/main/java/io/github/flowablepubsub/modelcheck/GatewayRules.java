@@ -3,7 +3,6 @@ package io.github.flowablepubsub.modelcheck;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import io.github.flowablepubsub.modelcheck.Gateway.Branch;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
-import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,8 +28,6 @@ record GatewayRules(Deployed deployed, Model model) {
         }
         return Stream.of(model.origin()
                 .problem(
-                        // An error would keep an app in the mode FAIL from starting after an upgrade of the plugin.
-                        Severity.HINT,
                         Code.LOSING_BRANCH_SETS_VARIABLE,
                         gateway.id(),
                         "At this event-based gateway, Flowable also applies the out parameters of the losing branches"

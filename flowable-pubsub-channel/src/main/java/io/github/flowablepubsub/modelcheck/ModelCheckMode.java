@@ -2,7 +2,12 @@ package io.github.flowablepubsub.modelcheck;
 
 /** What the model check does with its findings. */
 public enum ModelCheckMode {
-    /** Findings are logged and reported, and the plugin starts. */
+    /**
+     * A deployment that brings a new error is refused. Errors of the files that are already deployed are logged and
+     * reported, and the plugin starts. This is the default.
+     */
+    REFUSE,
+    /** Findings are logged and reported. Every deployment is accepted, and the plugin starts. */
     WARN,
     /**
      * Errors make the plugin's start-up fail. A deployment is also rejected if it changes a model's id while the model

@@ -37,6 +37,14 @@ public record Origin(String file, String tenantId, String key) {
                         Texts.printable(consequence),
                         Texts.printable(fix),
                         severity),
-                null);
+                null,
+                false);
+    }
+
+    /** Returns whether the finding is about this definition. */
+    public boolean has(ModelFinding finding) {
+        return finding.file().equals(Texts.printable(file))
+                && finding.tenantId().equals(Texts.printable(tenantId))
+                && finding.definitionKey().equals(Texts.printable(key));
     }
 }

@@ -1,6 +1,8 @@
 package io.github.flowablepubsub.modelcheck;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.support.NearMiss;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,16 +10,30 @@ import org.jspecify.annotations.Nullable;
  *
  * @param missing the kind of file whose deployment would resolve the finding; such a finding may only mean that not all
  *     files are deployed yet. Null if the deployed files contradict each other
+ * @param needsNewerEvent whether the file may be right, and only ahead of the next version of its event
  */
 @Internal
-public record Problem(ModelFinding finding, @Nullable FileKind missing) {
+public record Problem(ModelFinding finding, @Nullable FileKind missing, boolean needsNewerEvent) {
 
-    boolean isError() {
+    public boolean isError() {
         return finding.severity() == ModelFinding.Severity.ERROR;
     }
 
     /** Returns a copy of this problem, marked as possibly resolved by deploying another file of the given kind. */
     Problem until(FileKind kind) {
-        return new Problem(finding, kind);
+        return new Problem(finding, kind, needsNewerEvent);
+    }
+
+    /** Returns a copy of this problem, marked as possibly resolved by the next version of the event. */
+    Problem untilEventChanges() {
+        return new Problem(finding, missing, true);
+    }
+
+    /** Like {@link #untilEventChanges}, for a field that the event lacks, unless the name is an evident mistake. */
+    Problem untilEventHas(String field, List<String> known) {
+        return Expressions.isExpression(field)
+                        || NearMiss.misspelt(field, known).isPresent()
+                ? this
+                : untilEventChanges();
     }
 }

@@ -140,12 +140,14 @@ record ReceiverRules(Deployed deployed, Model model) {
             return Stream.empty();
         }
         return Stream.of(problem(
-                Code.INEFFECTIVE_SETTING,
-                receiver,
-                "It is a unique start, but event " + event.key() + " has no correlation parameter to be unique by.",
-                "No instance is ever started.",
-                "Set \"correlationParameter\": true on a field in "
-                        + event.origin().file() + ", or remove " + Role.UNIQUE + "."));
+                        Code.INEFFECTIVE_SETTING,
+                        receiver,
+                        "It is a unique start, but event " + event.key()
+                                + " has no correlation parameter to be unique by.",
+                        "No instance is ever started.",
+                        "Set \"correlationParameter\": true on a field in "
+                                + event.origin().file() + ", or remove " + Role.UNIQUE + ".")
+                .untilEventChanges());
     }
 
     private Stream<Problem> correlation(
@@ -218,17 +220,21 @@ record ReceiverRules(Deployed deployed, Model model) {
         String file = event.origin().file();
         return event.fields().contains(name)
                 ? problem(
-                        Code.UNKNOWN_CORRELATION_PARAMETER,
-                        receiver,
-                        "Field " + name + " of event " + event.key() + " is not marked as a correlation parameter.",
-                        NEVER_MATCHES,
-                        "Set \"correlationParameter\": true on it in " + file + ".")
+                                Code.UNKNOWN_CORRELATION_PARAMETER,
+                                receiver,
+                                "Field " + name + " of event " + event.key()
+                                        + " is not marked as a correlation parameter.",
+                                NEVER_MATCHES,
+                                "Set \"correlationParameter\": true on it in " + file + ".")
+                        .untilEventChanges()
                 : problem(
-                        Code.UNKNOWN_CORRELATION_PARAMETER,
-                        receiver,
-                        "Event " + event.key() + " has no correlation parameter " + name + ".",
-                        NEVER_MATCHES,
-                        didYouMean(name, event.fields()) + "Correct the name, or add the parameter to " + file + ".");
+                                Code.UNKNOWN_CORRELATION_PARAMETER,
+                                receiver,
+                                "Event " + event.key() + " has no correlation parameter " + name + ".",
+                                NEVER_MATCHES,
+                                didYouMean(name, event.fields()) + "Correct the name, or add the parameter to " + file
+                                        + ".")
+                        .untilEventHas(name, event.fields());
     }
 
     /** Returns the fields that a receiver's out parameters read, but its event lacks. */
@@ -240,14 +246,14 @@ record ReceiverRules(Deployed deployed, Model model) {
     }
 
     private Stream<Problem> outParameters(Receiver receiver, EventFile event, List<Inbound> sources) {
-        return unknownFields(receiver, event, sources)
-                .map(field -> problem(
+        return unknownFields(receiver, event, sources).map(field -> problem(
                         Code.UNKNOWN_FIELD,
                         receiver,
                         "An out parameter reads field " + field + ", which event " + event.key() + " does not have.",
                         "The variable is set to null.",
                         didYouMean(Expressions.bare(field), event.fields()) + "Correct its source, or add the field to "
-                                + event.origin().file() + "."));
+                                + event.origin().file() + ".")
+                .untilEventHas(field, event.fields()));
     }
 
     private Problem problem(Code code, Receiver receiver, String problem, String consequence, String fix) {

@@ -187,7 +187,8 @@ record SenderRules(Deployed deployed, Model model) {
                         "An in parameter fills field " + field + ", which event " + event.key() + " does not have.",
                         "The message is sent without the value.",
                         didYouMean(field, event.fields()) + "Correct its target, or add the field to "
-                                + event.origin().file() + ".");
+                                + event.origin().file() + ".")
+                .untilEventHas(field, event.fields());
     }
 
     private Optional<Problem> constant(Sender sender, String field, String source, List<EventPayload> definitions) {

@@ -1,7 +1,6 @@
 package io.github.flowablepubsub.modelcheck;
 
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
-import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import java.util.stream.Stream;
 
 /** Reports the variables that one Pub/Sub message may overwrite before the token of another message has read them. */
@@ -11,10 +10,10 @@ record SharedVariableRules(Deployed deployed, Model model) {
         return model.sharedVariables().stream()
                 .filter(shared -> shared.receiver().receivesFixedEvent()
                         && !deployed.sources(shared.receiver().name(), model).isEmpty())
-                .map(this::hint);
+                .map(this::problem);
     }
 
-    private Problem hint(SharedVariables shared) {
+    private Problem problem(SharedVariables shared) {
         String writers = shared.subProcess() == null
                 ? "All messages of this non-interrupting event"
                 : "All tokens of the parallel multi-instance sub-process " + shared.subProcess();
@@ -24,10 +23,9 @@ record SharedVariableRules(Deployed deployed, Model model) {
                 : "Declare a dataObject for each variable in the sub-process; see docs/recipes/parcels.md.";
         return model.origin()
                 .problem(
-                        Severity.HINT,
                         Code.SHARED_VARIABLE,
                         shared.receiver().id(),
-                        writers + " seem to write the same " + (shared.names().size() == 1 ? "variable " : "variables ")
+                        writers + " write the same " + (shared.names().size() == 1 ? "variable " : "variables ")
                                 + String.join(", ", shared.names()) + ".",
                         "Step " + shared.reader() + " runs later, and may read another message's value.",
                         fix);

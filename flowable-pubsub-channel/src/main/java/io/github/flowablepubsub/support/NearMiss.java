@@ -35,6 +35,17 @@ public final class NearMiss {
                 .min(Comparator.comparingInt(candidate -> distance(wanted, part.apply(candidate))));
     }
 
+    /**
+     * Returns the candidate that a name is a typo of, as {@code payed} is of {@code paid}. A related name, such as
+     * {@code unpaid} or {@code paidV2}, is no typo.
+     */
+    public static Optional<String> misspelt(String typed, Collection<String> candidates) {
+        return closest(typed, candidates)
+                .filter(meant -> distance(typed, meant) <= 2)
+                .filter(meant ->
+                        !typed.contains(meant) && !typed.replaceAll("\\d", "").equals(meant.replaceAll("\\d", "")));
+    }
+
     /** Returns the Levenshtein distance of two texts, ignoring case. */
     public static int distance(String one, String other) {
         String a = one.toLowerCase(Locale.ROOT);

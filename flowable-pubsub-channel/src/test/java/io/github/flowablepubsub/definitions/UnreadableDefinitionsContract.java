@@ -101,7 +101,7 @@ abstract class UnreadableDefinitionsContract {
         lab = Lab.start(
                 database,
                 Map.of(),
-                settings -> settings.setModelCheckMode(previousRelease ? ModelCheckMode.OFF : ModelCheckMode.WARN),
+                settings -> settings.setModelCheckMode(previousRelease ? ModelCheckMode.OFF : ModelCheckMode.REFUSE),
                 engine -> {
                     engine.setAsyncExecutorActivate(false);
                     if (previousRelease) {

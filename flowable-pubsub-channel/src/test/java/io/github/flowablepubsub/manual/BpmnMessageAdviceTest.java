@@ -8,9 +8,9 @@ import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.lab.BillingLab;
 import io.github.flowablepubsub.lab.InboxTable.Row;
 import io.github.flowablepubsub.lab.Lab;
-import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.MessageOrder;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.modelcheck.ModelFinding;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;
@@ -70,17 +70,12 @@ class BpmnMessageAdviceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {FIXED, "{'fixedValue': 'paid', 'jsonField': 'type'}"})
-    void aFixedValueBesideSeveralMessageNamesWarnsOnce_andItsFixDeliversADeclineAsDeclined(String detection) {
-        try (LogLines log = new LogLines()) {
-            for (int deployments = 0; deployments < 2; deployments++) {
-                channel(detection, BOTH_NAMES, "");
-                readChannels();
-            }
-            assertThat(fixedValueWarnings(log))
-                    .singleElement()
-                    .asString()
-                    .contains("WARN", "event paid", "Remove fixedValue", "jsonField");
-        }
+    void aFixedValueBesideSeveralMessageNamesIsAnError_andItsFixDeliversADeclineAsDeclined(String detection) {
+        channel(detection, BOTH_NAMES, "");
+        assertThat(fixedValueErrors())
+                .singleElement()
+                .asString()
+                .contains("event paid", "Remove fixedValue", "jsonField");
 
         channel(BY_TYPE, BOTH_NAMES, "");
         readChannels();
@@ -92,16 +87,12 @@ class BpmnMessageAdviceTest {
 
     @Test
     void aFixedValueIsNotReportedIfItIsTheOnlyEvent_orIfAnAttributeOrABeanCanNameAnother() {
-        try (LogLines log = new LogLines()) {
-            channel(FIXED, "'messageNames': {'paid': 'Paid'}", "");
-            readChannels();
-            channel(FIXED, BOTH_NAMES, ", 'eventKeyAttribute': 'type'");
-            readChannels();
-            channel(FIXED, BOTH_NAMES, ", 'eventTransformerDelegateExpression': '${transformer}'");
-            readChannels();
-
-            assertThat(fixedValueWarnings(log)).isEmpty();
-        }
+        channel(FIXED, "'messageNames': {'paid': 'Paid'}", "");
+        assertThat(fixedValueErrors()).isEmpty();
+        channel(FIXED, BOTH_NAMES, ", 'eventKeyAttribute': 'type'");
+        assertThat(fixedValueErrors()).isEmpty();
+        channel(FIXED, BOTH_NAMES, ", 'eventTransformerDelegateExpression': '${transformer}'");
+        assertThat(fixedValueErrors()).isEmpty();
     }
 
     @Test
@@ -217,9 +208,10 @@ class BpmnMessageAdviceTest {
         operator.retry(seen(lab.inbox.messageInState(lab.publish(name, "unreadable"), "PARKED")), "erika");
     }
 
-    private List<String> fixedValueWarnings(LogLines log) {
-        return log.all().stream()
-                .filter(line -> line.contains("Channel " + name + " ") && line.contains("fixedValue"))
+    private List<ModelFinding> fixedValueErrors() {
+        return operator.checkModels().stream()
+                .filter(error ->
+                        error.definitionKey().equals(name) && error.element().endsWith("fixedValue"))
                 .toList();
     }
 

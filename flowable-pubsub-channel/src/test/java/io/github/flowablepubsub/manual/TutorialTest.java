@@ -120,8 +120,8 @@ class TutorialTest {
         List<Tutorial.Message> messages = tutorial.follow(step);
         Database database = TestDatabase.H2.create();
         try (PubSubServer server = PubSubServer.start();
-                Node node =
-                        Node.start(database, Node.settings(server.endpoint()).setModelCheckMode(ModelCheckMode.WARN))) {
+                Node node = Node.start(
+                        database, Node.settings(server.endpoint()).setModelCheckMode(ModelCheckMode.REFUSE))) {
             server.createTopic("orders");
             server.createTopic("invoice-requests");
             server.createSubscription("orders-sub", "orders");

@@ -34,11 +34,7 @@ class DocumentedFindingsTest extends SharedShop {
         String diff = Manual.codeIn(section, "diff").get(0);
 
         deploy(code, version(diff, "+"));
-        boolean isHint =
-                code == ModelFinding.Code.LOSING_BRANCH_SETS_VARIABLE || code == ModelFinding.Code.SHARED_VARIABLE;
-        assertThat(isHint ? shop.hints() : shop.findings())
-                .extracting(ModelFinding::code)
-                .contains(code);
+        assertThat(shop.findings()).extracting(ModelFinding::code).contains(code);
 
         shop.undeployAll();
         deploy(code, version(diff, "-"));

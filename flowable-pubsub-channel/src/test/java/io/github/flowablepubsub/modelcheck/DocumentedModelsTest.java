@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No model that users may copy gets the hint {@code SHARED_VARIABLE}. */
+/** No model that users may copy gets the error {@code SHARED_VARIABLE}. */
 class DocumentedModelsTest {
 
     @ParameterizedTest

@@ -24,7 +24,6 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import com.google.common.reflect.Reflection;
 import io.github.flowablepubsub.deployments.ModelCheck;
 import io.github.flowablepubsub.lab.LogLines;
-import io.github.flowablepubsub.lab.Node;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
@@ -75,11 +74,10 @@ class GatewayRulesTest extends SharedShop {
     void aGatewayIsReportedWithEachEventAndItsWrongVariables(String model, String consequence) {
         deploy(model);
 
-        assertThat(shop.findings()).isEmpty();
-        assertThat(shop.hints()).singleElement().satisfies(hint -> {
-            assertThat(hint.ignoreEntry()).isEqualTo(ENTRY);
-            assertThat(hint.consequence()).isEqualTo(consequence);
-            assertThat(hint.fix()).contains("docs/recipes/event-gateway.md");
+        assertThat(shop.findings()).singleElement().satisfies(error -> {
+            assertThat(error.ignoreEntry()).isEqualTo(ENTRY);
+            assertThat(error.consequence()).isEqualTo(consequence);
+            assertThat(error.fix()).contains("docs/recipes/event-gateway.md");
         });
     }
 
@@ -110,7 +108,7 @@ class GatewayRulesTest extends SharedShop {
     void aGatewayWhoseEventsDoNotComeFromPubSubIsNotReported() {
         shop.deploy(PAID, REFUNDED, event("shipped"), fixed("shipped", ""), SHARED_FIELD);
 
-        assertThat(shop.hints()).isEmpty();
+        assertThat(shop.found()).noneMatch(finding -> finding.startsWith("LOSING_BRANCH"));
     }
 
     @Test
@@ -120,24 +118,11 @@ class GatewayRulesTest extends SharedShop {
         shop.registry().getBeans().put("fields", extractor);
         shop.deploy(PAID, REFUNDED, detecting(", 'payloadExtractorDelegateExpression': '${fields}'"), SHARED_VARIABLE);
 
-        assertThat(shop.hints()).isEmpty();
+        assertThat(shop.found()).noneMatch(finding -> finding.startsWith("LOSING_BRANCH"));
     }
 
     @Test
-    void inTheModeFailTheModelDeploysAndTheAppStarts() {
-        shop.deploy(PAID, REFUNDED, detecting(""));
-        try (Node node = shop.node(settings -> settings.setModelCheckMode(ModelCheckMode.FAIL))) {
-            node.deployProcess(SHARED_FIELD).pubsub.start();
-
-            assertThat(node.pubsub.isRunning()).isTrue();
-            assertThat(node.pubsub.inbox().modelHints())
-                    .extracting(ModelFinding::ignoreEntry)
-                    .containsExactly(ENTRY);
-        }
-    }
-
-    @Test
-    void theHintIsLoggedOnceAsAWarningUnlessItIsIgnored() {
+    void theErrorIsLoggedOnceAsAWarningUnlessItIsIgnored() {
         assertThat(logOfTwoDeployments(List.of())).singleElement().asString().startsWith("WARN Model check:");
         assertThat(logOfTwoDeployments(List.of(ENTRY))).isEmpty();
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests which out parameters get the hint {@code SHARED_VARIABLE}, and compares the hint with what Flowable does. */
+/** Tests which out parameters get the error {@code SHARED_VARIABLE}, and compares that with what Flowable does. */
 class SharedVariablesTest extends SharedShop {
 
     private static final String AMOUNT = out("amount", "amount");
@@ -157,56 +157,55 @@ class SharedVariablesTest extends SharedShop {
 
     @ParameterizedTest
     @MethodSource("sharing")
-    void aSharedVariableIsAHint(String model) {
-        assertThat(hints(model)).extracting(ModelFinding::ignoreEntry).containsExactly("SHARED_VARIABLE:order/wait");
-        assertThat(shop.findings()).isEmpty();
+    void aSharedVariableIsAnError(String model) {
+        assertThat(errors(model)).extracting(ModelFinding::ignoreEntry).containsExactly("SHARED_VARIABLE:order/wait");
         assertThat(amountsAfterTwoPayments(model)).containsExactly("70", "70");
     }
 
     @ParameterizedTest
     @MethodSource("local")
     void aLocalVariableIsNotReported(String model) {
-        assertThat(hints(model)).isEmpty();
+        assertThat(errors(model)).isEmpty();
         assertThat(amountsAfterTwoPayments(model)).containsExactlyInAnyOrder("30", "70");
     }
 
     @ParameterizedTest
     @MethodSource("harmless")
     void similarModelsAreNotReported(String model) {
-        assertThat(hints(model)).isEmpty();
+        assertThat(errors(model)).isEmpty();
     }
 
     @Test
-    void theHintNamesTheVariablesTheFirstLateStepAndTheFix() {
+    void theErrorNamesTheVariablesTheFirstLateStepAndTheFix() {
         String model = parcels(THEN_BOOK + flows("book check") + "<userTask id='check'/>")
                 .replace(AMOUNT, AMOUNT + out("orderId", "arrived"));
-        assertThat(hints(model))
+        assertThat(errors(model))
                 .singleElement()
                 .asString()
                 .isEqualTo(
                         "SHARED_VARIABLE in order.bpmn, at wait: All tokens of the parallel multi-instance sub-process"
-                                + " parcels seem to write the same variables amount, arrived. Step book runs later, and may read"
+                                + " parcels write the same variables amount, arrived. Step book runs later, and may read"
                                 + " another message's value. Declare a dataObject for each variable in the sub-process; see"
                                 + " docs/recipes/parcels.md.");
-        assertThat(hints(boundary(THEN_BOOK)))
+        assertThat(errors(boundary(THEN_BOOK)))
                 .singleElement()
                 .asString()
-                .contains("All messages of this non-interrupting event seem to write the same variable amount.")
+                .contains("All messages of this non-interrupting event write the same variable amount.")
                 .endsWith("docs/recipes/non-interrupting-event.md.");
     }
 
     @Test
-    void theHintNamesOnlyTheVariablesThatASendReads() {
+    void theErrorNamesOnlyTheVariablesThatASendReads() {
         String model = parcels(thenSend(SENDS_AMOUNT)).replace(AMOUNT, AMOUNT + out("orderId", "arrived"));
-        assertThat(hints(model)).singleElement().asString().contains("the same variable amount. Step book");
+        assertThat(errors(model)).singleElement().asString().contains("the same variable amount. Step book");
     }
 
-    private static List<ModelFinding> hints(String model) {
+    private static List<ModelFinding> errors(String model) {
         return shop
                 .deploy(event("paid"), event("other"), fixed("paid", ""), outbound("requests", ""), model)
-                .hints()
+                .findings()
                 .stream()
-                .filter(hint -> hint.code() == ModelFinding.Code.SHARED_VARIABLE)
+                .filter(error -> error.code() == ModelFinding.Code.SHARED_VARIABLE)
                 .toList();
     }
 

@@ -64,9 +64,16 @@ public final class Shop implements AutoCloseable {
     }
 
     public Shop deployFor(String tenant, String... contents) {
+        deploy(node, tenant, contents);
+        return this;
+    }
+
+    /** Deploys like {@link #deploy(String...)}, through any node. */
+    static void deploy(Node node, String tenant, String... contents) {
         for (String content : contents) {
             if (content.startsWith("<")) {
-                deployProcessFile(tenant, content.replaceFirst("(?s).*?<process id=.([^\"']*).*", "$1.bpmn"), content);
+                deployProcessFile(
+                        node, tenant, content.replaceFirst("(?s).*?<process id=.([^\"']*).*", "$1.bpmn"), content);
             } else {
                 String extension = content.contains("channelType") ? ".channel" : ".event";
                 node.events()
@@ -76,11 +83,19 @@ public final class Shop implements AutoCloseable {
                         .deploy();
             }
         }
-        return this;
     }
 
     void deployProcessFile(String tenant, String path, String content) {
-        processes().createDeployment().tenantId(tenant).addString(path, content).deploy();
+        deployProcessFile(node, tenant, path, content);
+    }
+
+    private static void deployProcessFile(Node node, String tenant, String path, String content) {
+        node.engine
+                .getRepositoryService()
+                .createDeployment()
+                .tenantId(tenant)
+                .addString(path, content)
+                .deploy();
         // Flowable orders deployments by their time in milliseconds, so two must not have the same time.
         Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(1));
     }

@@ -4,6 +4,7 @@ import com.google.pubsub.v1.Encoding;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.modelcheck.ModelCheckMode;
 import io.github.flowablepubsub.server.FaultyPubSub;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
@@ -63,6 +64,7 @@ final class Cluster implements AutoCloseable {
 
     private Node startEngine(CountingPool pool) {
         PubSubSettings settings = Node.settings(server.endpoint())
+                .setModelCheckMode(ModelCheckMode.REFUSE)
                 .setSweepInterval(sweepInterval)
                 .setStopTimeout(Duration.ofMillis(300))
                 .setMaxMessageMemory(MESSAGE_MEMORY)

@@ -13,6 +13,8 @@ import javax.xml.stream.XMLStreamReader;
 import org.flowable.common.engine.api.repository.EngineDeployment;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.common.spring.SpringEngineConfiguration;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.Resource;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.xml.StaxUtils;
@@ -31,9 +33,24 @@ record SpringAutoDeployment(AbstractEngineConfiguration processEngine) implement
     @Override
     public boolean endsWith(EngineDeployment deployment) {
         List<SpringEngineConfiguration> engines = unfinished().toList();
-        return engines.size() == 1
-                && ALL_AT_ONCE.equalsIgnoreCase(engines.get(0).getDeploymentMode())
-                && Objects.equals(engines.get(0).getDeploymentName(), deployment.getName());
+        return engines.size() == 1 && deploysAllIn(engines.get(0), deployment.getName());
+    }
+
+    @Override
+    public boolean hasDeployedEvents() {
+        return withFiles().anyMatch(engine -> engine instanceof EventRegistryEngineConfiguration && engine.isRunning());
+    }
+
+    @Override
+    public boolean hasAllEvents(@Nullable String deploymentName) {
+        return unfinished()
+                .anyMatch(engine ->
+                        engine instanceof EventRegistryEngineConfiguration && deploysAllIn(engine, deploymentName));
+    }
+
+    private static boolean deploysAllIn(SpringEngineConfiguration engine, @Nullable String deploymentName) {
+        return ALL_AT_ONCE.equalsIgnoreCase(engine.getDeploymentMode())
+                && Objects.equals(engine.getDeploymentName(), deploymentName);
     }
 
     @Override
@@ -49,11 +66,15 @@ record SpringAutoDeployment(AbstractEngineConfiguration processEngine) implement
      * {@code isRunning()} becomes true once its files are deployed.
      */
     private Stream<SpringEngineConfiguration> unfinished() {
+        return withFiles().filter(engine -> !engine.isRunning());
+    }
+
+    private Stream<SpringEngineConfiguration> withFiles() {
         return processEngine.getEngineConfigurations().values().stream()
                 .distinct()
                 .filter(SpringEngineConfiguration.class::isInstance)
                 .map(SpringEngineConfiguration.class::cast)
-                .filter(engine -> !engine.isRunning() && !ObjectUtils.isEmpty(engine.getDeploymentResources()));
+                .filter(engine -> !ObjectUtils.isEmpty(engine.getDeploymentResources()));
     }
 
     private static boolean defines(Resource file, String definitionKey) {

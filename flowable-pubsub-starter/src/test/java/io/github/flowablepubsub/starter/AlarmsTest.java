@@ -114,8 +114,10 @@ class AlarmsTest {
                 </extensionElements></startEvent>
                 """;
         try (TestApp testApp = new TestApp();
-                ConfigurableApplicationContext app =
-                        testApp.run(PrometheusBeans.class, "--flowable.cmmn.deploy-resources=false")) {
+                ConfigurableApplicationContext app = testApp.run(
+                        PrometheusBeans.class,
+                        "--flowable.cmmn.deploy-resources=false",
+                        "--flowable.pubsub.model-check.mode=warn")) {
             Trend healthy = awaitModelErrors(app, 0);
             // Delete the test app's auto-deployed process, which waits for the same event and would cause a second
             // model error.

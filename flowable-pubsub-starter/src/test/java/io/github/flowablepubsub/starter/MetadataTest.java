@@ -101,7 +101,7 @@ class MetadataTest {
     private static String typeName(String javaType) {
         return javaType.replaceAll("<.*|\\w+\\.", "")
                 .replace("DataSize", "data size")
-                .replace("ModelCheckMode", "warn, fail, off")
+                .replace("ModelCheckMode", "refuse, warn, fail, off")
                 .toLowerCase(Locale.ROOT);
     }
 

@@ -37,8 +37,9 @@ class ModelCheckStarterTest {
     }
 
     @Test
-    void byDefaultAnAppWithAModelErrorStartsAndReportsItInHealth() {
-        try (ConfigurableApplicationContext context = app.run(WRONG_PROCESS)) {
+    void inTheModeWarnAnAppWithAModelErrorStartsAndReportsItInHealth() {
+        try (ConfigurableApplicationContext context =
+                app.run(WRONG_PROCESS, "--flowable.pubsub.model-check.mode=warn")) {
             assertThat(context.getBean(PubSubInboxService.class).modelFindings())
                     .extracting(ModelFinding::file, ModelFinding::element)
                     .containsExactly(tuple("order.bpmn20.xml", "wait"));

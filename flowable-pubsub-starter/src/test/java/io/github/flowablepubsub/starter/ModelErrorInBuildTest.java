@@ -17,7 +17,7 @@ import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestContextManager;
 
 /**
- * Tests that with {@code model-check.mode=fail}, a model error fails any Spring test of the application, and so never
+ * Tests that by default, a model error fails any Spring test of the application, and so never
  * reaches production.
  */
 @Tag("extended")
@@ -27,10 +27,7 @@ class ModelErrorInBuildTest {
     static Path files;
 
     /** An application's test that asserts nothing about its models. */
-    @SpringBootTest(
-            classes = TestApp.App.class,
-            webEnvironment = SpringBootTest.WebEnvironment.NONE,
-            properties = "flowable.pubsub.model-check.mode=fail")
+    @SpringBootTest(classes = TestApp.App.class, webEnvironment = SpringBootTest.WebEnvironment.NONE)
     @PubSubTopic
     static class AnySpringTest {
         @DynamicPropertySource

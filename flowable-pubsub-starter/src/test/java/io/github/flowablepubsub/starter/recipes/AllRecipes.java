@@ -26,7 +26,6 @@ import org.springframework.test.context.DynamicPropertySource;
         classes = TestApp.App.class,
         webEnvironment = SpringBootTest.WebEnvironment.NONE,
         properties = {
-            "flowable.pubsub.model-check.mode=fail",
             "flowable.cmmn.deploy-resources=false",
             // By default, a job that finds its instance locked would wait for ten seconds.
             "flowable.process.async.executor.default-async-job-acquire-wait-time=200ms"

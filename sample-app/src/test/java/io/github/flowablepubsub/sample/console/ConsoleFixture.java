@@ -59,7 +59,9 @@ abstract class ConsoleFixture {
             "--sample.user=erika",
             "--sample.password=letmein"
         };
-        app = sample.run(ObjectArrays.concat(common, arguments, String.class));
+        // Many pages show what a faulty model has caused, so the tests must be able to deploy one.
+        app = sample.properties("flowable.pubsub.model-check.mode=warn")
+                .run(ObjectArrays.concat(common, arguments, String.class));
         inbox = app.getBean(PubSubInboxService.class);
         server = app.getBean(PubSubServer.class);
         browser = Browser.start();
