@@ -70,3 +70,10 @@ test("no action is advised for a conflict", () => {
   assert.equal(advisedAction({ state: "PARKED", reason: "UNREADABLE" }), "edit");
   assert.equal(advisedAction({ state: "PARKED", reason: "DUPLICATE_CONFLICT" }), undefined);
 });
+
+test("no action is advised for a leftover, and both bulk actions name their risk", () => {
+  const leftover = { state: "PARKED", reason: "LEFTOVER" };
+  assert.equal(advisedAction(leftover), undefined);
+  assert.match(JSON.stringify(bulkWarnings("retry", [leftover])), /earlier ones.*only if the list is filtered/);
+  assert.match(JSON.stringify(bulkWarnings("discard", [leftover])), /meant for the new instance/);
+});

@@ -138,7 +138,9 @@ public record ChannelPolicy(
                     boolean onArrival,
             @Property("Replaces onNoMatch for messages whose event has no definition.") OnNoMatch onUnknownEvent,
             @Property("Whether later messages of a key pass a parked one; not settable per event.")
-                    LaterMessages laterMessages) {
+                    LaterMessages laterMessages,
+            @Property("What becomes of a buffered message when a new instance uses its key again.")
+                    OnLeftover onLeftover) {
 
         /** Defaults {@code onUnknownEvent} to the value of {@code onNoMatch}. */
         public ParkingPolicy {
@@ -154,6 +156,16 @@ public record ChannelPolicy(
         /** Later messages with the same order key wait until the parked message is delivered, discarded or deleted. */
         @JsonProperty("wait")
         WAIT
+    }
+
+    /** What becomes of a buffered message that an earlier instance with the same key may have left over. */
+    public enum OnLeftover {
+        /** The message is parked when a new instance waits for it. */
+        @JsonProperty("park")
+        PARK,
+        /** The new instance receives the message, as from a queue. */
+        @JsonProperty("deliver")
+        DELIVER
     }
 
     /** What becomes of a message without a receiver. */

@@ -203,7 +203,7 @@ final class UniqueStarts {
     }
 
     /** Returns the key of the event that a token waits for at this BPMN element; null if there is none. */
-    private static @Nullable String awaitedEvent(FlowElement element) {
+    static @Nullable String awaitedEvent(FlowElement element) {
         if (element instanceof SendEventServiceTask task) {
             String answer = task.getTriggerEventType();
             return !task.isTriggerable() ? null : answer == null || answer.isEmpty() ? task.getEventType() : answer;

@@ -79,7 +79,7 @@ public final class Decision {
                         ? waitForReceiver(outcome, facts, policy)
                         : waitOrExpire(outcome, reason, facts, policy);
             case SUSPENDED -> waitForReceiver(outcome, facts, policy);
-            case AMBIGUOUS, SUBSCRIPTION_GONE, UNREADABLE, NO_CORRELATION_VALUE ->
+            case AMBIGUOUS, LEFTOVER, SUBSCRIPTION_GONE, UNREADABLE, NO_CORRELATION_VALUE ->
                 RowChange.parked(reason, outcome.error());
             case PROCESS_FAILED ->
                 outcome.permanent()
@@ -92,7 +92,7 @@ public final class Decision {
                         : processFailed(facts, policy.retry(), outcome.error());
             case INFRASTRUCTURE_FAILED ->
                 retry(facts, policy.retry(), reason, facts.row().failingSince(), outcome.error())
-                        .withWaitTimes(facts.row().waiting());
+                        .withWaitTimes(facts.row().buffered());
             default -> throw new IllegalStateException("No delivery ends as " + reason);
         };
     }

@@ -170,12 +170,14 @@ public final class DeliveryReporter {
             log.debug("Message {} {} ({}): {}", change.state(), reason, row.describe(), detail);
         } else if (change.state() == MessageState.PARKED) {
             log.warn(
-                    "Message parked as {} ({}, attempt {}): {}. Fix the cause, then retry it: {}, or by SQL, see"
-                            + " docs/operations.md{}",
+                    "Message parked as {} ({}, attempt {}): {}. {}: {}, or by SQL, see" + " docs/operations.md{}",
                     reason,
                     row.describe(),
                     row.attemptNumber(),
                     detail,
+                    reason == Reason.LEFTOVER
+                            ? "Discard it. Only if it is meant for the new instance, retry it"
+                            : "Fix the cause, then retry it",
                     deadLetterJob ? "move its dead-letter job" : "with PubSubInboxService",
                     framesOfFirstFailure(row, change));
         } else if (change.raisesAlert()) {

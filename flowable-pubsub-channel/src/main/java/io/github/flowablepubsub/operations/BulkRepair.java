@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
+import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.operations.OperatorAction.Kind;
 import io.github.flowablepubsub.operations.RepairResult.Done;
 import io.github.flowablepubsub.operations.RepairResult.NotAsSeen;
@@ -160,6 +161,12 @@ final class BulkRepair {
      * for example because the message is no longer held back.
      */
     private RepairResult change(InboxMessage message) {
+        if (kind == Kind.RETRY && filter.reason() == null && Reason.named(message.reason()) == Reason.LEFTOVER) {
+            return new RepairResult.Refused(
+                    message.id(),
+                    "It may be left over from an earlier instance. To deliver it to the new one, retry it alone, or"
+                            + " filter by the reason LEFTOVER");
+        }
         RepairResult result = change(message.seen());
         for (int tries = 1; tries < MAX_TRIES && result instanceof NotAsSeen && filter.reason() == null; tries++) {
             List<InboxMessage> now = matching(List.of(message.id()));

@@ -172,6 +172,15 @@ public record InboxRow(
     }
 
     /**
+     * Like {@link #waiting}, but also for a row that has only been held back behind an older message. A row with an
+     * error has been attempted, so an operator has reopened it.
+     */
+    public @Nullable WaitTimes buffered() {
+        WaitTimes waiting = waiting();
+        return waiting == null && reason == Reason.HELD_BACK && !hasError ? new WaitTimes(receivedAt, null) : waiting;
+    }
+
+    /**
      * Returns when the current series of process failures began; null if there is none, or an operator reopened the
      * row.
      */

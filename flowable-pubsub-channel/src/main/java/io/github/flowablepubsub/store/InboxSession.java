@@ -9,6 +9,7 @@ import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +21,11 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class InboxSession {
 
+    private static final String BEGIN = InboxSession.class.getName() + ".begin";
+
     private final DbSqlSession session;
     private final ParkedListener listener;
-    private final long begin = System.nanoTime();
+    private final long begin = beginOf(Context.getCommandContext());
 
     InboxSession(DbSqlSession session, ParkedListener listener) {
         this.session = session;
@@ -238,6 +241,21 @@ public final class InboxSession {
     /** Restarts the backoff of the lane's polled messages. Requires the lane's lock. */
     public void restartBackoff(Lane lane) {
         inbox().restartBackoff(lane, elapsedMicros());
+    }
+
+    /** Runs {@link LeftoverMapper#neighbours}. */
+    public List<LeftoverMapper.Neighbour> neighbours(InboxRow row, String instance) {
+        return session.getCustomMapper(LeftoverMapper.class).neighbours(row, instance, elapsedMicros());
+    }
+
+    /** Returns the {@code nanoTime} of a command's first session, so that all of them agree on the transaction's age. */
+    private static long beginOf(CommandContext command) {
+        if (command.getAttribute(BEGIN) instanceof Long first) {
+            return first;
+        }
+        long now = System.nanoTime();
+        command.addAttribute(BEGIN, now);
+        return now;
     }
 
     private long elapsedMicros() {

@@ -93,6 +93,7 @@ public final class InboxTransactions {
                 ActionMapper.class,
                 InstanceMapper.class,
                 InstanceLockMapper.class,
+                LeftoverMapper.class,
                 ProgressMapper.class,
                 DefinitionMapper.class,
                 VariableMapper.class)) {

@@ -87,7 +87,8 @@ class AcceptedChannelTest {
                                 false,
                                 false,
                                 OnNoMatch.DISCARD,
-                                ChannelPolicy.LaterMessages.CONTINUE),
+                                ChannelPolicy.LaterMessages.CONTINUE,
+                                ChannelPolicy.OnLeftover.PARK),
                         new RetentionPolicy(Duration.ofHours(6)),
                         policy.events(),
                         null));
@@ -101,7 +102,12 @@ class AcceptedChannelTest {
                         new BufferPolicy(Duration.ZERO, "ttl", Duration.ofHours(2)),
                         new RetryPolicy(Duration.ofSeconds(2), 1.5, Duration.ofMinutes(10), Duration.ofHours(1)),
                         new ParkingPolicy(
-                                OnNoMatch.PARK, true, false, OnNoMatch.PARK, ChannelPolicy.LaterMessages.CONTINUE),
+                                OnNoMatch.PARK,
+                                true,
+                                false,
+                                OnNoMatch.PARK,
+                                ChannelPolicy.LaterMessages.CONTINUE,
+                                ChannelPolicy.OnLeftover.PARK),
                         policy.retention(),
                         Map.of(),
                         null));
@@ -149,7 +155,12 @@ class AcceptedChannelTest {
                         new BufferPolicy(Duration.ofDays(7), null, Duration.ofHours(1)),
                         new RetryPolicy(Duration.ofSeconds(1), 2, Duration.ofMinutes(5), Duration.ofDays(1)),
                         new ParkingPolicy(
-                                OnNoMatch.PARK, true, false, OnNoMatch.PARK, ChannelPolicy.LaterMessages.CONTINUE),
+                                OnNoMatch.PARK,
+                                true,
+                                false,
+                                OnNoMatch.PARK,
+                                ChannelPolicy.LaterMessages.CONTINUE,
+                                ChannelPolicy.OnLeftover.PARK),
                         new RetentionPolicy(Duration.ofDays(1)),
                         Map.of(),
                         null));

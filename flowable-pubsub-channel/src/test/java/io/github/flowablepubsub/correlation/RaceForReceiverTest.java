@@ -22,14 +22,17 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("rejection-is-an-outcome")
 class RaceForReceiverTest {
 
-    private static final String NO_ORDER =
-            "{\"order\": \"none\", \"retry\": {\"initialDelay\": \"PT0.1S\", \"maxDelay\": \"PT0.1S\"}}";
+    private static final String UNORDERED_QUEUE =
+            """
+            {"order": "none", "parking": {"onLeftover": "deliver"},
+             "retry": {"initialDelay": "PT0.1S", "maxDelay": "PT0.1S"}}
+            """;
 
     private final Lab lab = Lab.start(TestDatabase.POSTGRES, Map.of());
 
     @BeforeAll
     void start() {
-        lab.channel("race", NO_ORDER);
+        lab.channel("race", UNORDERED_QUEUE);
         lab.node.deployProcess(Models.definitions(
                 "loop",
                 "<startEvent id=\"s\"/>" + Models.catchEvent("wait") + "<exclusiveGateway id=\"g\"/>"

@@ -64,6 +64,13 @@ final class PolicySituations {
             c.instance();
             return id;
         });
+        situations.put("an instance got an earlier message, nobody waits, then an instance comes", c -> {
+            c.instance();
+            c.in("DONE", c.completed());
+            String id = c.in("WAITING", c.completed());
+            c.instance();
+            return id;
+        });
         situations.put("nobody waits when it comes first, an instance does when it comes again", c -> {
             String id = c.completed();
             Lab.eventually(

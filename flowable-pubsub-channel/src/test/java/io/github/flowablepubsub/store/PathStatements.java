@@ -125,6 +125,7 @@ final class PathStatements {
         calls.put("backoffRestart", () -> inbox.backoffRestart(row.lane()));
         calls.put("delivered", () -> inbox.delivered(row));
         calls.put("expired", () -> inbox.expired(row));
+        calls.put("neighbours", () -> sql.getMapper(LeftoverMapper.class).neighbours(row, "instance", 0));
         calls.put("openFrom", () -> inbox.openFrom(row, BATCH));
         calls.put("openFrom, busy", () -> inbox.openFrom(busy, BATCH));
         calls.put("hold", () -> inbox.hold(backlog.ids(Kind.BUSY)));

@@ -123,13 +123,15 @@ record ChannelSpec(
         return """
                 , "buffer": {"timeToLive": "%s"},
                 "retry": {"initialDelay": "PT0.04S", "maxDelay": "PT0.2S", "giveUpAfter": "%s"},
-                "parking": {"onNoMatch": "%s", "laterMessages": "%s"}
+                "parking": {"onNoMatch": "%s", "laterMessages": "%s", "onLeftover": "%s"}
                 """
                 .formatted(
                         timeToLive(),
                         givesUp ? "PT0.05S" : "P1D",
                         discardsExpired ? "discard" : "park",
-                        waitsForParked ? "wait" : "continue");
+                        waitsForParked ? "wait" : "continue",
+                        // Shipping and billing are then instances of one process, with the same business key.
+                        hasBpmnMessages() ? "deliver" : "park");
     }
 
     /** Returns the channel's key, its ack mode and its non-default options, as one line of text. */

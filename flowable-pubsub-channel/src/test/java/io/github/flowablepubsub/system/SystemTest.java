@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestFactory;
  * {@link OutcomeInvariant}, {@link OrderInvariant}, {@link ProgressInvariant}, {@link IdleInvariant} and the
  * {@link Outbox}. A seed determines the steps but not the threads' timing, so reproducing a race may take several runs.
  * Every fifteenth seed also runs an {@link OrderStream}, as many a {@link TimeoutRace}, a {@link BranchRace}, a
- * {@link SignalRace}, a {@link CancellationRace}, an {@link UnreadableOldVersion} and a {@link LateEventRace}, every
+ * {@link SignalRace}, a {@link CancellationRace}, {@link ReusedKeys}, an {@link UnreadableOldVersion} and a {@link LateEventRace}, every
  * fourth seed a scenario with plain BPMN messages ({@link MessageModel}), and every sixth seed one with a look-up
  * ({@link LookupModel}).
  *
@@ -114,6 +114,14 @@ class SystemTest {
         return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 6)
                 .mapToObj(seed -> DynamicTest.dynamicTest(
                         "seed " + seed, () -> playRace(node -> {}, nodes -> new LateEventRace(nodes, seed).play())));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> noLeftoverReachesTheNextInstanceOfItsKey() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 13)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed,
+                        () -> playRace(ReusedKeys::deployModels, nodes -> new ReusedKeys(nodes, seed).play())));
     }
 
     private static LongStream seeds() {

@@ -235,6 +235,12 @@ class StallAlertsTest {
                 await().until(() -> inbox.park(inbox.get(row).orElseThrow().seen(), "erika", "ask the carrier")
                         instanceof RepairResult.Done);
             }
+            case LEFTOVER -> {
+                app.order(WAIT);
+                receive("", "paid", "{'auftragId': '1'}", "{'auftragId': '1'}");
+                app.awaitRow("STATE_ = 'WAITING'");
+                app.start("1");
+            }
             case SUBSCRIPTION_GONE -> enterForAWaitThatEnds();
             case FILTERED -> {
                 app.inbound(", 'eventFilter': [{'path': '/auftragId'}]");

@@ -19,9 +19,13 @@ const BY_REASON = {
     IN_WORK: "A node may have died during their delivery. Check whether the process caused that.",
     PARKED_BY_OPERATOR: "One may be a copy of a delivered message. The audit trail says why each was parked.",
     SUBSCRIPTION_GONE: "The waits that these messages were meant for are over. Discard them instead.",
+    LEFTOVER:
+      "A retry delivers these to the new instances, although they may have been meant for earlier ones. " +
+      "They are retried only if the list is filtered by this reason.",
   },
   discard: {
     NO_MATCH: "An instance may have missed one of these messages, or may still need it.",
+    LEFTOVER: "One may be meant for the new instance, which would then wait in vain.",
     DUPLICATE_CONFLICT:
       "One may be a separate event, or the only correct copy. A copy that is not counted here can still be delivered.",
   },

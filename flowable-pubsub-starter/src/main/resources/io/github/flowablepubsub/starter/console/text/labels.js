@@ -21,6 +21,7 @@ const REASONS = {
   IN_WORK: "Being delivered",
   PARKED_BY_OPERATOR: "By an operator",
   SUBSCRIPTION_GONE: "Receiver moved on",
+  LEFTOVER: "Left over",
 };
 
 /** The label of each status, and the verb that says it. */

@@ -1,0 +1,112 @@
+package io.github.flowablepubsub.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.inbox.InboxFilter;
+import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.operations.PubSubInboxService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Lets customers pay their first instance several times, and then return with a payment of their own, on either node.
+ * Checks that no surplus payment is booked until an operator retries it, or unless the channel is a queue.
+ */
+final class ReusedKeys {
+    private static final String EVENT = "planPaid";
+    private static final String PROCESS = "plan";
+    private static final int CUSTOMERS = 20;
+
+    private final Cluster cluster;
+    private final Dice dice;
+    private final String prefix;
+
+    ReusedKeys(Cluster cluster, long seed) {
+        this.cluster = cluster;
+        this.dice = new Dice(seed);
+        this.prefix = History.prefix(seed);
+    }
+
+    static void deployModels(Node node) {
+        node.deployEvents(Map.of(EVENT + ".event", Models.event(EVENT)));
+        node.deployProcess(Models.chain(PROCESS, Models.catchEvent("wait", EVENT), Models.userTask("booked")));
+    }
+
+    void play() {
+        cluster.withChannel(prefix + "plans", "{}", EVENT, dice.node(), () -> parkLeftovers(prefix + "plans"));
+        String queue = "{\"events\": {\"" + EVENT + "\": {\"parking\": {\"onLeftover\": \"deliver\"}}}}";
+        cluster.withChannel(prefix + "queue", queue, EVENT, dice.node(), () -> workOffQueue(prefix + "queue"));
+    }
+
+    private void parkLeftovers(String channel) {
+        List<String> customers = payTwice(channel);
+        customers.forEach(key -> {
+            start(key);
+            publish(channel, key);
+        });
+        awaitRows("REASON_ = 'LEFTOVER' and STATE_ = 'PARKED'", CUSTOMERS);
+
+        PubSubInboxService operator = cluster.node(dice.node()).pubsub.inbox();
+        InboxFilter parked = InboxFilter.PARKED.withChannel(channel);
+        assertThat(operator.retryAll(parked, "operator").done()).isZero();
+        awaitRows("STATE_ = 'DONE'", 2 * CUSTOMERS);
+        assertBookings(2 * CUSTOMERS);
+
+        // The surplus payments turn out to be meant for each customer's third instance.
+        customers.forEach(this::start);
+        Cluster.await("the leftovers to be retried").until(() -> {
+            operator.retryAll(parked.withReason(Reason.LEFTOVER), "operator");
+            return cluster.database.rows("PARKED") == 0;
+        });
+        awaitRows("STATE_ = 'DONE'", 3 * CUSTOMERS);
+        assertBookings(3 * CUSTOMERS);
+    }
+
+    private void workOffQueue(String channel) {
+        payTwice(channel).forEach(this::start);
+
+        awaitRows("STATE_ = 'DONE'", 2 * CUSTOMERS);
+        assertBookings(2 * CUSTOMERS);
+    }
+
+    /** Returns the keys of new customers, each with one booked and one buffered payment. */
+    private List<String> payTwice(String channel) {
+        List<String> customers = Stream.generate(dice::newKey).limit(CUSTOMERS).toList();
+        for (String key : customers) {
+            List<Runnable> steps = new ArrayList<>(
+                    List.<Runnable>of(() -> start(key), () -> publish(channel, key), () -> publish(channel, key)));
+            dice.shuffle(steps);
+            steps.forEach(Runnable::run);
+        }
+        awaitRows("STATE_ = 'DONE'", CUSTOMERS);
+        awaitRows("STATE_ = 'WAITING' and REASON_ = 'NO_MATCH'", CUSTOMERS);
+        return customers;
+    }
+
+    private void assertBookings(int expected) {
+        assertThat(cluster.database.strings("select PROC_INST_ID_ from ACT_RU_TASK where TASK_DEF_KEY_ = 'booked'"))
+                .hasSize(expected)
+                .doesNotHaveDuplicates();
+    }
+
+    private void awaitRows(String where, int rows) {
+        Cluster.await(rows + " rows with " + where)
+                .until(() -> cluster.database.count("FLW_PUBSUB_INBOX", where) == rows);
+    }
+
+    private void start(String key) {
+        cluster.node(dice.node())
+                .engine
+                .getRuntimeService()
+                .startProcessInstanceByKey(PROCESS, Map.of("auftragId", key));
+    }
+
+    private void publish(String channel, String key) {
+        cluster.server.publish(
+                channel, "{\"auftragId\": \"" + key + "\"}", Map.of(Message.NAME, dice.newMessageName()));
+    }
+}
