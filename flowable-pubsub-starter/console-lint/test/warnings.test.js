@@ -33,9 +33,9 @@ test("a bulk retry warns of a dead node only for parked messages", () => {
 
 test("a bulk retry warns in general only of the copies that it can't find", () => {
   const kinds = [{ state: "PARKED", reason: "UNREADABLE" }];
-  const warnings = (copies) => read(bulkWarnings("retry", kinds, { unchecked: [], pendingLater: [], ...copies }));
+  const warnings = (copies) => read(bulkWarnings("retry", kinds, { unchecked: [], leftOut: [], ...copies }));
   assert.doesNotMatch(warnings({}), /twice/);
-  assert.match(warnings({ unchecked: [1, 2, 3, 4], pendingLater: [4] }), /whether 3 messages.*processed twice/);
+  assert.match(warnings({ unchecked: [1, 2, 3, 4], leftOut: [4] }), /whether 3 messages.*processed twice/);
   assert.match(warnings({ withoutDeduplicationKey: true }), /processed twice if a resend is still in Pub.Sub/);
 });
 

@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.FilterVerdict;
+import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -12,6 +13,7 @@ import io.github.flowablepubsub.pipeline.KeyReader;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.pipeline.ReadResult;
+import io.github.flowablepubsub.store.CopyRule;
 import io.github.flowablepubsub.store.EnteredMessages;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
@@ -19,13 +21,12 @@ import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.MessageUpdates;
 import io.github.flowablepubsub.store.RowChange;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Recomputes a row's event, correlation, order and deduplication keys from the currently deployed channel and event
  * files. Applies to a row that was stored without keys, or that an operator retries. The row is then ordered and
- * deduplicated like any other. Runs under the lock of the row's current lane.
+ * deduplicated like any other, and a reopened row must pass the {@link CopyRule}. Runs under the lock of the row's current lane.
  */
 @Internal
 public final class Rekeying {
@@ -55,7 +56,7 @@ public final class Rekeying {
 
     static boolean isDue(InboxRow row) {
         boolean retriedOrKeyless = row.hasError() && (row.isNewOrReopened() || row.correlationKey() == null);
-        return !row.cleared() && (row.eventKey() == null || retriedOrKeyless);
+        return !row.cleared() && (row.recheck() != null || row.eventKey() == null || retriedOrKeyless);
     }
 
     /**
@@ -65,6 +66,30 @@ public final class Rekeying {
      *     channel's filter
      */
     Result apply(InboxSession session, RegisteredChannel channel, InboxRow row, Incoming message, boolean write) {
+        Result result = updateKeys(session, channel, row, message, write);
+        if (!row.searchesCopies() || !(result instanceof Unchanged unchanged) || unchanged.unknown() != null) {
+            return result; // a row that has moved is checked in its new lane
+        }
+        return unless(copyRule(session, channel, row.id()).conflict(updates.predecessors(channel.id())), result);
+    }
+
+    /**
+     * Returns whether a retry would give a row keys that it lacks. Only the relay stores them, and without them no
+     * repeat of the message is recognized.
+     */
+    public boolean lacksKeys(InboxSession session, RegisteredChannel channel, InboxMessage row, Incoming message) {
+        reader.refresh();
+        KeyReader.Result read =
+                new KeyReader(reader, row.eventKey()).read(channel, message, Strings.nullToEmpty(row.orderingKey()));
+        return read.reading() instanceof ReadResult.Events
+                && (row.eventKey() == null
+                        || (row.correlationKey() == null && read.keys().correlationKey() != null)
+                        || (read.dedupKey() != null
+                                && session.actions().dedupKeys(row.id()).current() == null));
+    }
+
+    private Result updateKeys(
+            InboxSession session, RegisteredChannel channel, InboxRow row, Incoming message, boolean write) {
         reader.refresh();
         KeyReader keys = new KeyReader(reader, row.eventKey());
         String pubsubOrderingKey = Strings.nullToEmpty(row.orderingKey());
@@ -73,9 +98,6 @@ public final class Rekeying {
             return new Rejected(RowChange.discarded(Reason.FILTERED, FilterVerdict.error(filtered.condition())));
         }
         Result unchanged = withoutNewKeys(read.reading());
-        if (row.reason() == Reason.FILTERED && row.correlationKey() != null) {
-            unchanged = unlessEntered(session, row, channel.config().equivalentEvents(row.eventKey()), unchanged);
-        }
         if (!write) {
             return unchanged;
         }
@@ -95,10 +117,13 @@ public final class Rekeying {
         if (rejection != null) {
             return new Rejected(rejection);
         }
-        Moved moved = new Moved(result.fresh().get(0).lane());
-        return hasOtherKeys(row, read.keys())
-                ? unlessEntered(session, row, channel.config().equivalentEvents(keyed.eventKey()), moved)
-                : moved;
+        RowChange conflict = hasOtherKeys(row, read.keys())
+                ? EnteredMessages.conflict(session, row.id(), channel.config().equivalentEvents(keyed.eventKey()))
+                : null;
+        if (conflict == null && row.searchesCopies() && row.correlationKey() == null) {
+            conflict = copyRule(session, channel, row.id()).conflictWithResend(keyed.dedupKey() != null);
+        }
+        return unless(conflict, new Moved(result.fresh().get(0).lane()));
     }
 
     /**
@@ -111,8 +136,12 @@ public final class Rekeying {
                 : new Unchanged(reading instanceof ReadResult.UnknownEvent unknown ? unknown : null);
     }
 
-    private static Result unlessEntered(InboxSession session, InboxRow row, Set<String> events, Result result) {
-        RowChange conflict = EnteredMessages.conflict(session, row.id(), events);
+    private static CopyRule copyRule(InboxSession session, RegisteredChannel channel, long row) {
+        InboxMessage stored = Objects.requireNonNull(session.operators().message(row));
+        return new CopyRule(session, stored, channel.config().equivalentEvents(stored.eventKey()));
+    }
+
+    private static Result unless(@Nullable RowChange conflict, Result result) {
         return conflict == null ? result : new Rejected(conflict);
     }
 

@@ -193,6 +193,7 @@ final class Components {
                         transactions,
                         channels,
                         delivery.correlator(),
+                        new Rekeying(reader, updates),
                         events,
                         delivery.failures(),
                         relay::offerRepaired),

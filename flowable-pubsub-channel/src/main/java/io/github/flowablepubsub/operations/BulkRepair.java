@@ -2,6 +2,7 @@ package io.github.flowablepubsub.operations;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
@@ -10,13 +11,16 @@ import io.github.flowablepubsub.operations.OperatorAction.Kind;
 import io.github.flowablepubsub.operations.RepairResult.Done;
 import io.github.flowablepubsub.operations.RepairResult.NotAsSeen;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.OperatorMapper.KeyedMatch;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,7 @@ final class BulkRepair {
     private static final Duration LOCK_TIMEOUT = Duration.ofMillis(200);
 
     private final InboxTransactions transactions;
+    private final ChannelRegistry channels;
     private final MessageRepair repair;
     private final Kind kind;
     private final InboxFilter filter;
@@ -40,12 +45,14 @@ final class BulkRepair {
     private final @Nullable String why;
 
     private final List<RepairResult> examples = new ArrayList<>();
+    private final List<Long> leftOut = new ArrayList<>();
     private int done;
     private int others;
     private @Nullable Long operation;
 
     BulkRepair(
             InboxTransactions transactions,
+            ChannelRegistry channels,
             MessageRepair repair,
             Kind kind,
             InboxFilter filter,
@@ -56,6 +63,7 @@ final class BulkRepair {
                     + " for those of all channels; this one names none");
         }
         this.transactions = transactions;
+        this.channels = channels;
         this.repair = repair;
         this.kind = kind;
         this.filter = kind == Kind.RETRY ? MessageQueries.retryable(filter) : MessageQueries.unfinished(filter);
@@ -65,7 +73,7 @@ final class BulkRepair {
 
     /**
      * Retries or discards up to {@code max} messages that match the filter. {@code from} is an exclusive row id cursor:
-     * a retry continues with higher ids, and a discard with lower ids.
+     * a retry continues with higher ids, and a discard with lower ids. A retry leaves out the possible copies.
      */
     InboxBulk all(long from, int max) {
         if (max < 1) {
@@ -76,10 +84,13 @@ final class BulkRepair {
         List<InboxMessage> newest = queries.newest(filter, Long.MAX_VALUE, 1).messages();
         long last = newest.isEmpty() ? 0 : newest.get(0).id();
         List<Position> positions = new ArrayList<>();
+        Set<Long> copies = new HashSet<>();
         Long cursor = from;
         while (cursor != null && positions.size() < max) {
             InboxPage page = queries.pageToRepair(filter, cursor, newestFirst, Math.min(max - positions.size(), PAGE));
             cursor = page.next();
+            // Before any change, because a retried message would count as a pending copy.
+            copies.addAll(kind == Kind.RETRY ? possibleCopies(page.messages()) : List.of());
             for (InboxMessage message : page.messages()) {
                 if (message.id() > last && !newestFirst) { // stored after this call began
                     cursor = null;
@@ -94,7 +105,7 @@ final class BulkRepair {
                     .flatMap(id -> Stream.ofNullable(matching.get(id)))
                     .toList();
             for (InboxMessage message : messages) {
-                count(change(message));
+                count(copies.contains(message.id()) ? leaveOut(message) : change(message));
             }
         }
         return result(cursor);
@@ -116,6 +127,19 @@ final class BulkRepair {
                                 : Comparator.comparing(Position::publishedAt).thenComparing(byId))
                 .map(Position::id)
                 .toList();
+    }
+
+    private List<Long> possibleCopies(List<InboxMessage> messages) {
+        List<KeyedMatch> matches = messages.stream().map(KeyedMatch::of).toList();
+        return transactions.call(
+                session -> CopySearch.among(session, channels, matches).leftOut());
+    }
+
+    private RepairResult leaveOut(InboxMessage message) {
+        leftOut.add(message.id());
+        return new RepairResult.Refused(
+                message.id(),
+                "It may be a copy of another message, which its diagnosis names. If it is none, retry it by its id");
     }
 
     /**
@@ -199,6 +223,6 @@ final class BulkRepair {
     }
 
     private InboxBulk result(@Nullable Long next) {
-        return new InboxBulk(done, others, examples, next, operation);
+        return new InboxBulk(done, others, examples, leftOut, next, operation);
     }
 }

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the parked messages that may be copies, within a transaction. A selection takes no query per message. */
@@ -131,6 +132,9 @@ final class CopySearch {
         boolean withoutDeduplicationKey = parked.keySet().stream()
                 .anyMatch(kind -> !deduplicates(channels.find(kind.channel()).orElse(null)));
         return new InboxSelection.Copies(
+                sorted(Stream.of(conflicts, deliveredLater, pendingLater)
+                        .flatMap(List::stream)
+                        .toList()),
                 sorted(conflicts),
                 sorted(deliveredLater),
                 sorted(unchecked),

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param payload the body as text. Both this and {@code payloadBytes} are null if the body exceeds {@link #SMALL_BODY};
  *     see {@link #incoming}
  * @param hasError whether {@code LAST_ERROR_} is set: the row was attempted before, or stored without its keys
+ * @param recheck what each attempt checks before the delivery; null for an ordinary message
  * @param successor the id of the lane's next open row if that row has no due time; 0 if that row has a due time; null
  *     if the lane has no other open row
  */
@@ -63,7 +64,8 @@ public record InboxRow(
         OffsetDateTime now,
         Long bodyBytes,
         @Nullable String dedupKey,
-        Boolean hasError) {
+        Boolean hasError,
+        @Nullable Recheck recheck) {
 
     /** The largest body, in bytes, that is read together with its row. {@code InboxMapper.xml} repeats the number. */
     public static final int SMALL_BODY = 256 * 1024;
@@ -105,6 +107,11 @@ public record InboxRow(
      */
     public boolean isNewOrReopened() {
         return attempts == REOPENED;
+    }
+
+    /** Returns whether the row must pass the {@link CopyRule} before it is delivered. */
+    public boolean searchesCopies() {
+        return recheck != null && recheck.searchesCopies();
     }
 
     /** Returns the number of the current delivery attempt, starting at 1. */

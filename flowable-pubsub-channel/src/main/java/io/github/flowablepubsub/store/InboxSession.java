@@ -76,6 +76,10 @@ public final class InboxSession {
         return session.getCustomMapper(ProgressMapper.class);
     }
 
+    CopyMapper copies() {
+        return session.getCustomMapper(CopyMapper.class);
+    }
+
     public VariableMapper variables() {
         return session.getCustomMapper(VariableMapper.class);
     }

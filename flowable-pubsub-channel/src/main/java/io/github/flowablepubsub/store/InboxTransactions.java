@@ -96,6 +96,7 @@ public final class InboxTransactions {
                 LeftoverMapper.class,
                 ProgressMapper.class,
                 DefinitionMapper.class,
+                CopyMapper.class,
                 VariableMapper.class)) {
             if (!configuration.hasMapper(mapper)) {
                 configuration.addMapper(mapper); // also loads the mapper's XML file

@@ -9,6 +9,8 @@ import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -66,6 +68,19 @@ public interface OperatorMapper {
             String tenant,
             @Nullable String key,
             Long publishedAt) {
+        public static KeyedMatch of(InboxMessage row) {
+            return new KeyedMatch(
+                    row.id(),
+                    row.eventKey(),
+                    row.state(),
+                    row.reason(),
+                    row.channelKey(),
+                    row.channelTenantId(),
+                    row.tenantId(),
+                    row.correlationKey(),
+                    ChronoUnit.MICROS.between(Instant.EPOCH, row.publishedAt().toInstant()));
+        }
+
         public Match match() {
             return new Match(id, event, state, reason);
         }

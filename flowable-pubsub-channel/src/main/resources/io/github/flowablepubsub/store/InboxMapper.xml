@@ -15,7 +15,7 @@
         <include refid="pubsub.insert"/> into ${prefix}FLW_PUBSUB_INBOX (
             CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_,
             ATTEMPTS_, NEXT_ATTEMPT_, PAYLOAD_, PAYLOAD_BYTES_, ATTRIBUTES_, ORDERING_KEY_, PUBLISHED_AT_, RECEIVED_AT_,
-            DUPLICATES_, STATE_, REASON_, LAST_ERROR_, DEDUP_KEY_, FINISHED_AT_)
+            DUPLICATES_, STATE_, REASON_, LAST_ERROR_, DEDUP_KEY_, FINISHED_AT_, RECHECK_)
         values (#{channel.key}, #{channel.tenantId}, #{tenantId}, #{messageId}, #{bodyHash}, #{eventKey,jdbcType=VARCHAR},
             #{correlationKey,jdbcType=VARCHAR}, #{orderKey},
             case when #{state} = 'DISCARDED' then 1 else 0 end,
@@ -24,8 +24,19 @@
             <include refid="pubsub.instant"><property name="parameter" value="publishedAt"/></include>, current_timestamp(6),
             0, #{state}, #{reason,jdbcType=VARCHAR},
             #{error,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForError}, #{dedupKey,jdbcType=VARCHAR},
-            case when #{state} = 'DISCARDED' then current_timestamp(6) end)
+            case when #{state} = 'DISCARDED' then current_timestamp(6) end,
+            case when #{state} = 'OPEN'
+                and #{error,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForError} &lt;&gt; '' then 'KEYS' end)
     </insert>
+
+    <!--
+        A row's Recheck. A retry, also by SQL, shows only as a reason beside zero attempts, so each statement that
+        overwrites either must store this value. It comes first, because MySQL assigns from left to right.
+    -->
+    <sql id="recheck">
+        case when ATTEMPTS_ &lt;&gt; 0 or REASON_ is null or REASON_ in ('HELD_BACK', 'IN_WORK') then RECHECK_
+            when REASON_ = 'DUPLICATE_CONFLICT' then 'ACCEPTED' when REASON_ = 'LEFTOVER' then 'NEW_COPIES' else 'COPIES' end
+    </sql>
 
     <sql id="publication">
         MESSAGE_ID_, <include refid="pubsub.micros"><property name="column" value="PUBLISHED_AT_"/></include> PUBLISHED_AT_,
@@ -60,7 +71,7 @@
 
     <update id="rekey">
         update ${prefix}FLW_PUBSUB_INBOX
-        set TENANT_ID_ = #{message.tenantId}, EVENT_KEY_ = #{message.eventKey,jdbcType=VARCHAR},
+        set RECHECK_ = nullif(RECHECK_, 'KEYS'), TENANT_ID_ = #{message.tenantId}, EVENT_KEY_ = #{message.eventKey,jdbcType=VARCHAR},
             CORRELATION_KEY_ = #{message.correlationKey,jdbcType=VARCHAR}, ORDER_KEY_ = #{message.orderKey}
             <if test="message.dedupKey() != null">, DEDUP_KEY_ = #{message.dedupKey}, BODY_HASH_ = #{message.bodyHash}</if>
         where ID_ = #{id}
@@ -258,7 +269,8 @@
                 order by m.CHANNEL_KEY_, m.CHANNEL_TENANT_ID_, m.STATE_, m.ORDER_KEY_, m.PUBLISHED_AT_, m.ID_
                 limit 1) SUCCESSOR_,
             <include refid="pubsub.timestamp"><property name="column" value="current_timestamp(6)"/></include> NOW_,
-            <include refid="bodyBytes"/>, r.DEDUP_KEY_, case when r.LAST_ERROR_ is null then 0 else 1 end HAS_ERROR_
+            <include refid="bodyBytes"/>, r.DEDUP_KEY_, case when r.LAST_ERROR_ is null then 0 else 1 end HAS_ERROR_,
+            <include refid="recheck"/> RECHECK_
     </sql>
 
     <!-- Returns no row for a paused channel, so a pause takes effect on every node as soon as it commits. -->
@@ -320,7 +332,8 @@
     <!-- The condition omits REASON_, so that the update waits for an IN_WORK mark that is still being committed. -->
     <update id="unmark">
         <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
-        set REASON_ = #{reason,javaType=io.github.flowablepubsub.inbox.Reason,jdbcType=VARCHAR}
+        set RECHECK_ = <include refid="recheck"/>,
+            REASON_ = #{reason,javaType=io.github.flowablepubsub.inbox.Reason,jdbcType=VARCHAR}
         where <include refid="asSeen"/>
     </update>
 
@@ -336,7 +349,8 @@
     -->
     <update id="change">
         <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
-        set STATE_ = #{change.state}, ATTEMPTS_ = #{attempts},
+        set RECHECK_ = <choose><when test="by != null">'COPIES'</when><otherwise><include refid="recheck"/></otherwise></choose>,
+            STATE_ = #{change.state}, ATTEMPTS_ = #{attempts},
             REASON_ = #{change.reason,javaType=io.github.flowablepubsub.inbox.Reason,jdbcType=VARCHAR},
             NEXT_ATTEMPT_ = case when #{change.state} = 'DONE' then <include refid="pubsub.statementTime"/> else coalesce(
                 <include refid="pubsub.instant"><property name="parameter" value="change.nextAttempt"/></include>,
@@ -357,7 +371,7 @@
     <!-- What "change" writes for RowChange.delivered, with half the parameters and none of the conversions. -->
     <update id="markDelivered">
         <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
-        set STATE_ = 'DONE', ATTEMPTS_ = #{attempts}, FINISHED_AT_ = current_timestamp(6),
+        set RECHECK_ = <include refid="recheck"/>, STATE_ = 'DONE', ATTEMPTS_ = #{attempts}, FINISHED_AT_ = current_timestamp(6),
             NEXT_ATTEMPT_ = <include refid="pubsub.statementTime"/>,
             INSTANCE_ID_ = #{triggered.firstInstance,javaType=string,jdbcType=VARCHAR},
             TRIGGERED_ = #{triggered.json,javaType=string,jdbcType=VARCHAR},
@@ -446,7 +460,8 @@
     </select>
 
     <update id="mark">
-        <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX set REASON_ = 'IN_WORK' where ID_ in
+        <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
+        set RECHECK_ = <include refid="recheck"/>, REASON_ = 'IN_WORK' where ID_ in
         <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
     </update>
 
@@ -471,7 +486,7 @@
 
     <update id="hold">
         update ${prefix}FLW_PUBSUB_INBOX
-        set STATE_ = 'WAITING', REASON_ = 'HELD_BACK', NEXT_ATTEMPT_ = null
+        set RECHECK_ = <include refid="recheck"/>, STATE_ = 'WAITING', REASON_ = 'HELD_BACK', NEXT_ATTEMPT_ = null
         where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = 'OPEN' and ID_ in
         <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
     </update>

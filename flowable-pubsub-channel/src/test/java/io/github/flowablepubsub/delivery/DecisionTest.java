@@ -96,7 +96,8 @@ class DecisionTest {
                 now,
                 0L,
                 null,
-                false);
+                false,
+                null);
     }
 
     static Stream<Arguments> ends() {

@@ -329,7 +329,7 @@ class OrderingTest {
         String first = publish("started", "p1");
         assertThat(lab.inbox.messageInState(first, "PARKED").reason()).isEqualTo("AMBIGUOUS");
         lab.node.engine.getRuntimeService().deleteProcessInstance(twin, "doubled");
-        String second = publish("started", "p1");
+        String second = publish("types", "started", "p1", "another one");
         lab.inbox.messageInState(second, "DONE");
         assertThat(ledger.of("p1")).containsExactly("one");
         lab.inbox.sql("UPDATE FLW_PUBSUB_INBOX SET STATE_ = 'OPEN', ATTEMPTS_ = 0, NEXT_ATTEMPT_ = CURRENT_TIMESTAMP"

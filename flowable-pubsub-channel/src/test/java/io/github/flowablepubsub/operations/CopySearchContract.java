@@ -125,6 +125,7 @@ public interface CopySearchContract {
 
         assertThat(copies(recognised, keyless))
                 .isEqualTo(new InboxSelection.Copies(
+                        List.of(beforeTheKey, elsewhere, synonym, conflict),
                         List.of(conflict),
                         List.of(beforeTheKey, elsewhere, synonym),
                         List.of(),

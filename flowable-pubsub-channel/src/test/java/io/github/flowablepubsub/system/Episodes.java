@@ -50,6 +50,8 @@ final class Episodes {
         if (channel.deduplicates() && !channel.afterCorrelation()) {
             possible.addAll(
                     List.of(this::conflict, this::conflict, this::editIntoCorrection, this::editIntoCorrection));
+        } else if (!channel.afterCorrelation()) {
+            possible.add(this::editIntoCorrection);
         } else if (channel.deduplicates() && channel.deadLetterTopic()) {
             possible.add(this::conflict);
         }

@@ -43,7 +43,7 @@ final class MessageFacts {
     boolean expiryChecked;
 
     /**
-     * Whether an operator retried or edited the message while it was parked as a conflicting duplicate, and so asked
+     * Whether an operator last retried or edited the message while it was parked as a conflict, and so asked
      * for its delivery.
      */
     boolean conflictAccepted;
@@ -116,6 +116,14 @@ final class MessageFacts {
         return channel.messages.stream()
                 .filter(other -> channel.spec.deduplicates() && !other.equals(this))
                 .filter(other -> other.contents().anyMatch(keyed::sharesKeyWith))
+                .toList();
+    }
+
+    /** Returns the channel's other messages that have or had this one's body, if an operator has reopened this one. */
+    List<MessageFacts> twinsSinceReopening() {
+        return channel.messages.stream()
+                .filter(other -> !reopened.equals(Span.ALWAYS) && !other.equals(this))
+                .filter(other -> other.contents().anyMatch(body -> contents().anyMatch(body::equals)))
                 .toList();
     }
 

@@ -120,6 +120,7 @@ final class Operator {
                 kept.parkedByOperator |= row.state() != MessageState.PARKED;
             } else if (row.state() != MessageState.OPEN && !row.heldBack()) {
                 reopened(kept, begin);
+                kept.conflictAccepted = isConflict(row);
                 heldBack.forEach(successor -> successor.timeToLiveFrom = begin);
             }
         } else if (result instanceof RepairResult.Refused refused && UNFINISHED.contains(row.state())) {
@@ -175,10 +176,13 @@ final class Operator {
         }
     }
 
+    private static boolean isConflict(InboxMessage row) {
+        return Reason.named(row.reason()) == Reason.DUPLICATE_CONFLICT;
+    }
+
     private static void reopened(MessageFacts facts, Instant begin) {
         facts.reopened = new Span(begin, Instant.now());
         facts.timeToLiveFrom = begin;
-        facts.conflictAccepted |= facts.is(MessageState.PARKED, Reason.DUPLICATE_CONFLICT);
         facts.expiryChecked = false;
         facts.parkedByOperator = false;
     }
@@ -202,6 +206,7 @@ final class Operator {
             result = change.apply(row.seen());
             journal.note(row.state() + ": " + result.getClass().getSimpleName());
             if (result instanceof RepairResult.Done) {
+                facts.conflictAccepted = isConflict(row);
                 heldBack.forEach(successor -> successor.timeToLiveFrom = begin);
             }
         }

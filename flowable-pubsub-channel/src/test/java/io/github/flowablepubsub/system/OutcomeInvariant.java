@@ -151,6 +151,7 @@ final class OutcomeInvariant {
                 checkAudience(message, deliveries);
                 checkUniqueStart(message, deliveries);
                 checkDrafted(message, deliveries);
+                checkCopies(message, deliveries);
                 checkReason(message);
                 MessageFacts same =
                         message.is(MessageState.DONE) ? deliveredContents.put(message.content.label(), message) : null;
@@ -227,6 +228,18 @@ final class OutcomeInvariant {
         }
     }
 
+    private void checkCopies(MessageFacts message, List<DeliveryLedger.Entry> all) {
+        List<String> sequence =
+                all.stream().map(DeliveryLedger.Entry::messageId).toList();
+        List<String> before = sequence.subList(0, Math.max(0, sequence.indexOf(message.id)));
+        if (!message.conflictAccepted
+                && message.replays == 0
+                && message.twinsSinceReopening().stream()
+                        .anyMatch(twin -> twin.content.equals(message.content) && before.contains(twin.id))) {
+            journal.report(message.violation("was reopened, and delivered after its copy"));
+        }
+    }
+
     private void checkReason(MessageFacts message) {
         if (message.deadLettered && !mayBeNacked(message)) {
             journal.report(message.violation("was dead-lettered without a fault of its key"));
@@ -263,7 +276,10 @@ final class OutcomeInvariant {
                     case PARKED_BY_OPERATOR -> message.parkedByOperator;
                     case UNREADABLE -> !message.content.readable();
                     case DUPLICATE_CONFLICT ->
-                        (mayConflict(message) || message.replacedByEntry) && !message.conflictAccepted;
+                        (mayConflict(message)
+                                        || message.replacedByEntry
+                                        || !message.twinsSinceReopening().isEmpty())
+                                && !message.conflictAccepted;
                     case PROCESS_FAILED ->
                         channel.givesUp()
                                 && (journal.nodeWasStopped

@@ -1,4 +1,4 @@
-/** Leaves the parked messages that may be copies out of a bulk retry, unless the operator includes them. */
+/** Asks the server which messages a retry by filter would leave out, and lets the operator include them. */
 import { get } from "../api/requests.js";
 import { el } from "../components/dom.js";
 import { query } from "../text/links.js";
@@ -24,7 +24,10 @@ const KINDS = [
       copy was, so the event may be processed twice.`,
   },
   {
-    rows: ({ deliveredLater, pendingLater }) => [...deliveredLater, ...pendingLater],
+    rows: ({ leftOut, conflicts }) => {
+      const shown = new Set(conflicts);
+      return leftOut.filter((id) => !shown.has(id));
+    },
     box: "withSentAgain",
     name: (number) => `${count(number, "message")} that may have been sent again`,
     risk: ({ deliveredLater, pendingLater }) => [
@@ -62,6 +65,7 @@ export async function loadCopies(ids, filter) {
   /** @param {number[]} rows */
   const among = (rows) => rows.filter((id) => selected.has(id));
   return {
+    leftOut: among(copies.leftOut),
     conflicts: among(copies.conflicts),
     deliveredLater: among(copies.deliveredLater),
     unchecked: among(copies.unchecked),

@@ -14,7 +14,6 @@ const BY_REASON = {
     NO_EVENT_DEFINITION:
       "First discard messages whose copy under another event has reached, or can still reach, their instance.",
     DEAD_LETTERED: "A retry delivers these messages here. First find out why their consumer nacked them.",
-    FILTERED: "Without a deduplication key, a message that was sent again is processed twice.",
     PROCESS_FAILED: MIGRATE,
     IN_WORK: "A node may have died during their delivery. Check whether the process caused that.",
     PARKED_BY_OPERATOR: "One may be a copy of a delivered message. The audit trail says why each was parked.",
@@ -63,9 +62,9 @@ export function mayLackKey({ reason = "" }) {
  * @param {Copies} copies
  * @returns {Phrase[]}
  */
-function unseenCopies({ unchecked, pendingLater, withoutDeduplicationKey }) {
-  const leftOut = new Set(pendingLater);
-  const unknown = unchecked.filter((id) => !leftOut.has(id)).length;
+function unseenCopies({ unchecked, leftOut, withoutDeduplicationKey }) {
+  const staying = new Set(leftOut);
+  const unknown = unchecked.filter((id) => !staying.has(id)).length;
   const sentAgain = phrase`The console can't tell whether ${count(unknown, "message")}
     ${unknown === 1 ? "was" : "were"} sent again. Ask the publisher first, or an event may be processed twice.`;
   return [unknown > 0 && sentAgain, withoutDeduplicationKey && UNSEEN_RESEND].filter(Boolean);
