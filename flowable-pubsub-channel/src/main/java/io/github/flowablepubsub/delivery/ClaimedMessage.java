@@ -13,6 +13,7 @@ import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
@@ -151,6 +152,12 @@ final class ClaimedMessage {
         } catch (RuntimeException | LinkageError e) {
             return true;
         }
+    }
+
+    /** Returns whether the message's event is still not deployed. Runs its own transaction. */
+    boolean stillLacksEvent() {
+        return context.transactions()
+                .call(session -> parse(session).parsed().result() instanceof ReadResult.UnknownEvent);
     }
 
     /** Returns why the message would have to wait now, or null if it has a receiver. Runs its own transaction. */
