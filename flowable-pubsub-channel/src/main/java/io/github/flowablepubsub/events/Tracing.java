@@ -45,7 +45,8 @@ public interface Tracing {
     }
 
     /**
-     * Traces the publishing of one event. The default implementation only runs the work.
+     * Traces the publishing of one event. For a synchronous send, the work only queues the message until the commit.
+     * The default implementation only runs the work.
      *
      * @param channel key of the outbound channel
      * @param attributes the mutable Pub/Sub attributes; entries added before the work runs are sent with the message

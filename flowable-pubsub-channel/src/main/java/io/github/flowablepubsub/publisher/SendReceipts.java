@@ -26,8 +26,9 @@ final class SendReceipts {
     private SendReceipts() {}
 
     /**
-     * Records on the running send task that Pub/Sub has confirmed its event. Does nothing if the event comes from a
-     * case, or from code that calls the event registry.
+     * Records on the running send task that Pub/Sub has confirmed its event. A synchronous send may call this earlier,
+     * because the record commits only after the confirmation. Does nothing if the event comes from a case, or from code
+     * that calls the event registry.
      */
     static void confirmed(String channel, String event) {
         CommandContext command = Context.getCommandContext();

@@ -12,7 +12,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
-import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;
 import java.util.Map;
@@ -153,28 +152,6 @@ class SendEventTest {
         LAB.server.createTopic("missing");
         retry(failed);
         eventually("sent", () -> LAB.tasksOf("missing") == 1);
-    }
-
-    @Test
-    void aChannelWarnsOnceThatSynchronousSendsPublishWithinTheTransaction() {
-        deployRoundTrip("immediate", "", "{}");
-        LAB.node.deployProcess(chain(
-                "immediate",
-                sendEvent(
-                        "send",
-                        "immediateEvent",
-                        "immediate",
-                        "",
-                        "<flowable:sendSynchronously>true</flowable:sendSynchronously>")));
-        try (LogLines lines = new LogLines()) {
-            start("immediate", "s1");
-            start("immediate", "s2");
-            eventually("received", () -> received("immediate").size() == 2);
-            assertThat(lines.all().stream().filter(line -> line.contains("within a transaction")))
-                    .singleElement()
-                    .asString()
-                    .startsWith("WARN Channel immediate ");
-        }
     }
 
     @Test
