@@ -69,7 +69,7 @@ public record ChannelPolicy(
     public record DeduplicationPolicy(
             @Property(
                             value = "Value that identifies a duplicate, besides its message id.",
-                            words = {"none", "correlationKey", "attribute:NAME", "payload:NAME"})
+                            words = {"auto", "none", "correlationKey", "attribute:NAME", "payload:NAME"})
                     String key,
             @Property(value = "How long rows of finished messages are kept to recognise duplicates.", min = "PT10M")
                     Duration window,

@@ -129,7 +129,9 @@ public final class KeyReader {
         if (keys.eventKey() == null) {
             keys = new MessageKeys(retainedAs, keys.tenantId(), keys.correlationKey(), keys.orderKey());
         }
-        String dedupKey = MessageKeys.dedupKey(reading, options.deduplication(), message.attributes());
+        String dedupKey = options.deduplicatesByEventId()
+                ? MessageKeys.eventIdKey(reading, message.attributes())
+                : MessageKeys.dedupKey(reading, options.deduplication(), message.attributes());
         if (dedupKey != null
                 && !dedupKey.startsWith(NewMessage.EVENT_ID_KEY)
                 && !knowsTenant(channel.config(), reading)) {

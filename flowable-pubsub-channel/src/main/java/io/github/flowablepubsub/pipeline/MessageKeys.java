@@ -6,6 +6,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.reading.CloudEvents;
 import io.github.flowablepubsub.store.TenantPrefix;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -99,6 +100,30 @@ public record MessageKeys(
         }
         String ofEvent = attribute || event == null ? "" : event.getEventKey() + "/";
         return Keys.column(TenantPrefix.of(tenant(reading)) + ofEvent + value);
+    }
+
+    /**
+     * Computes the deduplication key of a message on a channel that names none. Nobody has vouched for these ids, and
+     * some publishers copy a request's attributes to their replies. So the key is unique per event, content is compared,
+     * and the id that the last publisher is most likely to have set counts.
+     *
+     * @return null if the message has no event id, or its event is not known yet
+     */
+    static @Nullable String eventIdKey(ReadResult reading, Map<String, String> attributes) {
+        if (!(reading instanceof ReadResult.Events read)) {
+            return null;
+        }
+        String cloudEvent = read.envelopeId() != null
+                ? read.envelopeId()
+                : CloudEvents.identity(attributes.get("ce-source"), attributes.get("ce-id"));
+        String sendId = attributes.getOrDefault(EVENT_ID, "");
+        if (cloudEvent == null && sendId.isBlank()) {
+            return null;
+        }
+        // Stored format: never reword.
+        String id = cloudEvent != null ? "CloudEvent " + cloudEvent : EVENT_ID + " " + sendId;
+        return Keys.column(
+                TenantPrefix.of(tenant(reading)) + read.events().get(0).getEventKey() + "/" + id);
     }
 
     private static @Nullable String dedupKey(EventInstance event, KeySource by) {

@@ -312,7 +312,10 @@ final class MessageReading {
                         .map(event -> metadata.addTo((EventInstance) event.getEventObject()))
                         .toList(),
                 hint,
-                note);
+                note,
+                opened != null && channel.options().deduplicatesByEventId()
+                        ? opened.body().cloudEventIdentity()
+                        : null);
     }
 
     /**

@@ -17,8 +17,10 @@ public sealed interface ReadResult {
      *     nothing to report
      * @param note a warning that the message was read only in part; unlike the rest of the hint, it stays in the inbox
      *     row after the delivery. Usually null
+     * @param envelopeId the source and id of a structured CloudEvent, if the channel deduplicates by them; else null
      */
-    record Events(List<EventInstance> events, @Nullable String hint, @Nullable String note) implements ReadResult {}
+    record Events(List<EventInstance> events, @Nullable String hint, @Nullable String note, @Nullable String envelopeId)
+            implements ReadResult {}
 
     /**
      * The channel's filter dropped the message.

@@ -92,6 +92,11 @@ public abstract class Body {
         return value == null || value.kind() != Kind.TEXT ? null : value.text();
     }
 
+    /** Returns the {@linkplain CloudEvents#identity identity} of a structured CloudEvent; null for any other body. */
+    public @Nullable String cloudEventIdentity() {
+        return null;
+    }
+
     /** Returns the values at the given locations, without entries for those that do not exist. */
     Map<Location, Value> find(Collection<Location> locations) {
         return Map.of();

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.flowable.eventregistry.model.EventModel;
 import org.flowable.eventregistry.model.EventPayload;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets one mapping read a CloudEvent however it is sent: with {@code data}, with {@code data_base64}, or in binary
@@ -24,6 +25,11 @@ public final class CloudEvents {
     static final Location SPEC_VERSION = Location.at("/specversion");
 
     private CloudEvents() {}
+
+    /** Joins the source and id that identify a CloudEvent; null if one is missing. A source is a URI, so it has no space. */
+    public static @Nullable String identity(@Nullable String source, @Nullable String id) {
+        return source == null || source.isBlank() || id == null || id.isBlank() ? null : source + " " + id;
+    }
 
     /**
      * Returns whether a message with the {@link #TYPE} attribute is a binary-mode CloudEvent. The attribute alone is no

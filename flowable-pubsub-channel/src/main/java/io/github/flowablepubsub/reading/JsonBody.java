@@ -3,6 +3,7 @@ package io.github.flowablepubsub.reading;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.google.common.primitives.Bytes;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
@@ -20,8 +21,15 @@ final class JsonBody extends TreeBody {
 
     private static final Location DATA = Location.at(CloudEvents.DATA);
     private static final Location DATA_BASE64 = Location.at("/data_base64");
+    private static final Location SOURCE = Location.at("/source");
+    private static final Location ID = Location.at("/id");
+    private static final byte[] SPEC_VERSION = "\"specversion\"".getBytes(UTF_8);
 
     private final TreeSource source;
+
+    /** Spares other bodies the pass that looks for a CloudEvent's envelope. */
+    private final boolean mayBeCloudEvent;
+
     private final JsonFactory syntax;
     private boolean searchesEnvelopes;
     private @Nullable TreeBody decodedValues;
@@ -29,19 +37,28 @@ final class JsonBody extends TreeBody {
     private boolean opaqueData;
 
     static JsonBody of(byte[] json, JsonFactory syntax, Limits limits) {
-        return new JsonBody(JsonSource.of(json, syntax), ConnectEnvelopes.mayBeIn(json), syntax, limits);
+        return new JsonBody(JsonSource.of(json, syntax), json, syntax, limits);
     }
 
-    private JsonBody(TreeSource source, boolean searchesEnvelopes, JsonFactory syntax, Limits limits) {
+    private JsonBody(TreeSource source, byte[] json, JsonFactory syntax, Limits limits) {
         super(source, limits);
         this.source = source;
-        this.searchesEnvelopes = searchesEnvelopes;
+        this.searchesEnvelopes = ConnectEnvelopes.mayBeIn(json);
+        this.mayBeCloudEvent = Bytes.indexOf(json, SPEC_VERSION) >= 0;
         this.syntax = syntax;
     }
 
     /** Returns whether fields were read with the schema of Kafka Connect. */
     boolean hasConnectSchema() {
         return decodedValues != null || (decodedData != null && decodedData.hasConnectSchema());
+    }
+
+    @Override
+    public @Nullable String cloudEventIdentity() {
+        List<Location> members = List.of(CloudEvents.SPEC_VERSION, SOURCE, ID);
+        return mayBeCloudEvent && prefetch(members).containsAll(members)
+                ? CloudEvents.identity(text(SOURCE), text(ID))
+                : null;
     }
 
     @Override
@@ -124,7 +141,7 @@ final class JsonBody extends TreeBody {
                 data.accept("data", visitor);
                 visitor.end();
             };
-            return new JsonBody(event, ConnectEnvelopes.mayBeIn(json), syntax, limits());
+            return new JsonBody(event, json, syntax, limits());
         } catch (IllegalArgumentException | UnreadableException brokenOrTooLarge) {
             return null;
         }

@@ -151,7 +151,7 @@ class AcceptedChannelTest {
                         Ack.AFTER_STORE,
                         Cardinality.ONE_PER_DEFINITION,
                         "correlationKey",
-                        new DeduplicationPolicy("none", Duration.ofDays(7), ChannelPolicy.OnConflict.PARK),
+                        new DeduplicationPolicy("auto", Duration.ofDays(7), ChannelPolicy.OnConflict.PARK),
                         new BufferPolicy(Duration.ofDays(7), null, Duration.ofHours(1)),
                         new RetryPolicy(Duration.ofSeconds(1), 2, Duration.ofMinutes(5), Duration.ofDays(1)),
                         new ParkingPolicy(

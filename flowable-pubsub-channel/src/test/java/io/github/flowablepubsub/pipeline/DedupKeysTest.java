@@ -23,7 +23,7 @@ class DedupKeysTest {
         List<EventPayloadInstance> payload = new ArrayList<>();
         payload.add(new EventPayloadInstanceImpl(EventPayload.correlation("orderId", "string"), orderId));
         payload.add(new EventPayloadInstanceImpl(EventPayload.correlation("part", "integer"), part));
-        return new ReadResult.Events(List.of(new EventInstanceImpl("done", payload, tenant)), null, null);
+        return new ReadResult.Events(List.of(new EventInstanceImpl("done", payload, tenant)), null, null, null);
     }
 
     private static @Nullable String key(String word, ReadResult reading) {

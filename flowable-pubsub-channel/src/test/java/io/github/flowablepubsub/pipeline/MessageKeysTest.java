@@ -24,7 +24,7 @@ class MessageKeysTest {
                 new EventPayloadInstanceImpl(EventPayload.correlation("tranche", "integer"), 3));
         List<EventPayloadInstance> used = order.equals("correlationKey") ? payload.subList(0, 1) : payload;
         return MessageKeys.of(
-                new ReadResult.Events(List.of(new EventInstanceImpl("e", used, tenantId)), null, null),
+                new ReadResult.Events(List.of(new EventInstanceImpl("e", used, tenantId)), null, null, null),
                 "17",
                 KeySource.parse(order),
                 orderingKey);

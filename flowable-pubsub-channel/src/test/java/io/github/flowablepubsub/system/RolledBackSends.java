@@ -1,0 +1,104 @@
+package io.github.flowablepubsub.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.lab.Models;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.flowable.engine.RepositoryService;
+import org.flowable.engine.delegate.DelegateExecution;
+import org.flowable.engine.delegate.JavaDelegate;
+
+/**
+ * Each order sends one event by a job and one synchronously, and for some orders the next step then fails once. Pub/Sub
+ * also loses some confirmations. Checks that a channel without a deduplication key books each event once.
+ */
+final class RolledBackSends {
+    private static final String EVENT = "resent";
+    private static final int ORDERS = 20;
+    private static final Set<String> FAILING = ConcurrentHashMap.newKeySet();
+
+    public static final class FailsOnce implements JavaDelegate {
+        @Override
+        public void execute(DelegateExecution execution) {
+            if (FAILING.remove(execution.getVariable("auftragId", String.class))) {
+                throw new IllegalStateException("the step fails once");
+            }
+        }
+    }
+
+    private final Cluster cluster;
+    private final Dice dice;
+    private final String prefix;
+
+    RolledBackSends(Cluster cluster, long seed) {
+        this.cluster = cluster;
+        this.dice = new Dice(seed);
+        this.prefix = History.prefix(seed);
+    }
+
+    void play() {
+        for (String ack : List.of("afterStore", "afterCorrelation")) {
+            String channel = prefix + ack;
+            cluster.withChannel(channel, "{\"ack\": \"" + ack + "\"}", EVENT, dice.node(), () -> send(channel));
+        }
+    }
+
+    private void send(String topic) {
+        RepositoryService repository = cluster.node(0).engine.getRepositoryService();
+        String deployment = deploy(repository, topic);
+        AtomicInteger publishes = new AtomicInteger();
+        cluster.pubSub.loseConfirmations(topic, () -> publishes.incrementAndGet() % 10 == 0);
+
+        for (int i = 0; i < ORDERS; i++) {
+            String order = dice.newKey();
+            if (dice.oneOf(List.of(true, false))) {
+                FAILING.add(order);
+            }
+            cluster.node(dice.node())
+                    .engine
+                    .getRuntimeService()
+                    .startProcessInstanceByKey("resending", Map.of("auftragId", order));
+        }
+        Cluster.await("each event to be sent, acked and finished")
+                .until(() -> tasks("sent") == ORDERS
+                        && cluster.server.stats(topic).unacked() == 0
+                        && cluster.database.count("FLW_PUBSUB_INBOX", "STATE_ <> 'DONE'") == 0);
+
+        assertThat(cluster.server.published(topic)).hasSizeGreaterThan(2 * ORDERS);
+        assertThat(tasks("book")).isEqualTo(2 * ORDERS);
+        cluster.pubSub.heal(topic);
+        repository.deleteDeployment(deployment, true);
+    }
+
+    private long tasks(String id) {
+        return cluster.database.count("ACT_RU_TASK", "TASK_DEF_KEY_ = '" + id + "'");
+    }
+
+    private String deploy(RepositoryService repository, String topic) {
+        String out = topic + "Out";
+        cluster.node(0).deployEvents(Map.of(EVENT + ".event", Models.event(EVENT)));
+        cluster.deploy(
+                Map.of(out, Models.outbound(out, "{}").replace("\"topic\": \"" + out, "\"topic\": \"" + topic)), 0);
+        String sender = Models.chain(
+                "resending",
+                Models.sendTask("byJob", EVENT, out, ""),
+                Models.sendTask("atOnce", EVENT, out, "<flowable:sendSynchronously>true</flowable:sendSynchronously>"),
+                "<serviceTask id=\"step\" flowable:class=\"" + FailsOnce.class.getName() + "\"/>",
+                Models.userTask("sent"));
+        String receiver = Models.definitions(
+                "booking",
+                "<startEvent id=\"start\"><extensionElements><flowable:eventType>" + EVENT
+                        + "</flowable:eventType></extensionElements></startEvent>" + Models.flow("start", "book")
+                        + Models.userTask("book"));
+        return repository
+                .createDeployment()
+                .addString("resending.bpmn20.xml", sender)
+                .addString("booking.bpmn20.xml", receiver)
+                .deploy()
+                .getId();
+    }
+}
