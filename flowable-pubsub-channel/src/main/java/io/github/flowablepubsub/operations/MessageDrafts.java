@@ -226,7 +226,10 @@ record MessageDrafts(EventDefinitions definitions) {
         KeySource key = channel.options().deduplication();
         String asNew = "is delivered if a receiver then waits for it. " + withoutReceiver(channel, event);
         if (key.type() == KeySource.Type.NONE) {
-            return "If the real message still comes, it is not recognized as a duplicate. It " + asNew;
+            String unless = channel.options().deduplicatesByEventId()
+                    ? ", unless you have entered its CloudEvents source and id, or its flowable-event-id. Without those, it "
+                    : ". It ";
+            return "If the real message still comes, it is not recognized as a duplicate" + unless + asNew;
         }
         String condition =
                 switch (key.type()) {

@@ -478,6 +478,8 @@ public interface EnterContract {
             textBlock =
                     """
             conflict | {'deduplication': {'key': 'correlationKey'}} | parked as a conflict
+            auto     | {}                                           | unless you have entered its CloudEvents source
+            none     | {'deduplication': {'key': 'none'}}           | not recognized as a duplicate. It is delivered
             direct   | {'ack': 'afterCorrelation'}                  | nacked
             field    | {'deduplication': {'key': 'payload:text'}}   | you have entered its value of text, it is parked
             eventId  | {'deduplication': {'key': 'attribute:flowable-event-id'}} | flowable-event-id, it is dropped

@@ -4,11 +4,13 @@ import static io.github.flowablepubsub.lab.Lab.eventually;
 import static io.github.flowablepubsub.lab.Models.chain;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.lab.InboxTable.Row;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -259,6 +261,17 @@ class DefaultDeduplicationTest {
         }
 
         assertThat(bookings()).hasSize(6);
+    }
+
+    @Test
+    void theRealMessageConflictsWithAnEntryThatHasItsId() {
+        deploy("{}");
+        byte[] body = "{\"auftragId\": \"A-1\", \"text\": \"30 by phone\"}".getBytes(StandardCharsets.UTF_8);
+        LAB.node.pubsub.inbox().enter(new ChannelId(name, ""), "phone", body, SENT, "operator", "confirmed by phone");
+
+        conflict(publish("30", SENT));
+
+        assertThat(bookings()).containsExactly("30 by phone");
     }
 
     @Test
