@@ -166,6 +166,10 @@ final class MessageReading {
         fields.checkRequired(expected);
         Map<String, String> suspect = fields.suspectValues();
         warn.missingFields(channel, definition, message.messageId(), missing);
+        Collection<EventRegistryEvent> transformed =
+                pipeline().transform(new EventInstanceImpl(key, fields.payload(), tenantId));
+        transformed.forEach(
+                event -> fields.checkValues(((EventInstance) event.getEventObject()).getPayloadInstances()));
         warn.suspectValues(channel, message, suspect);
         List<String> hints =
                 new ArrayList<>(missing.values().stream().map(FieldHint::text).toList());
@@ -176,8 +180,7 @@ final class MessageReading {
         }
         String hint = Strings.emptyToNull(String.join(". ", hints));
 
-        ReadResult reading =
-                events(pipeline().transform(new EventInstanceImpl(key, fields.payload(), tenantId)), hint, unread);
+        ReadResult reading = events(transformed, hint, unread);
         if (reading instanceof ReadResult.Events read) {
             warn.checkOptions(channel, definition, read.events().get(0));
             warn.emptyFields(channel, message, fields, expected.and(config.mapping(key)::names), reading);

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.reading;
 
+import java.math.BigInteger;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -13,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class DebeziumValues {
 
     static final String DECIMAL_MODE = "decimal.handling.mode";
-    static final String UNAVAILABLE = "__debezium_unavailable_value";
+    private static final String UNAVAILABLE = "__debezium_unavailable_value";
+
+    static final String PLACEHOLDER_AND_FIX = "Debezium's " + UNAVAILABLE + " in place of a large value that the update"
+            + " has not changed. For later messages, set the table's REPLICA IDENTITY to FULL";
 
     /** Debezium's placeholder for an unchanged column value: as text, and in Base64 for a binary column. */
     private static final Set<String> PLACEHOLDERS = Set.of(UNAVAILABLE, "X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ==");
@@ -31,6 +36,13 @@ final class DebeziumValues {
     private static final Pattern SHORT_BASE64 =
             Pattern.compile("(?![0-9]+$|[a-z]+$)(?:[A-Za-z0-9+/]{4}){0,5}[A-Za-z0-9+/]{2}[A-Za-z0-9+/=]{2}");
 
+    /** Matches padded Base64 of up to 14 bytes, which leaves out binary UUIDs and hashes. */
+    private static final Pattern PADDED_BASE64 =
+            Pattern.compile("(?:[A-Za-z0-9+/]{4}){0,4}[A-Za-z0-9+/]{2}[A-Za-z0-9+/=]=");
+
+    /** Matches the part of a JSON pointer that leads from a change event into one of its rows. */
+    private static final Pattern INTO_ROW = Pattern.compile("/(after|before)(/.*)?$");
+
     /** The paths at which a Debezium change event holds the database row before and after the change. */
     private static final List<String> ROWS = List.of("/after", "/before", "/payload/after", "/payload/before");
 
@@ -39,6 +51,45 @@ final class DebeziumValues {
     /** Returns whether a field's value contains Debezium's placeholder for a column that an update has not changed. */
     static boolean hasPlaceholder(Object value) {
         return hasText(value, PLACEHOLDERS::contains);
+    }
+
+    /**
+     * Checks a value that a process is about to get.
+     *
+     * @param location where the value was read; null if it is not from the body
+     * @throws UnreadableException if the value contains the placeholder or an undecoded decimal
+     */
+    static void requireColumnValue(String field, Object value, @Nullable Location location, Body body) {
+        if (hasPlaceholder(value)) {
+            throw new UnreadableException("Field " + field + " has " + PLACEHOLDER_AND_FIX + ". Edit this message to"
+                    + " fill in the column's value. If no process needs it, remove the field from the event instead");
+        } else if (location != null && body instanceof JsonBody json && hasDecimal(value, location, json)) {
+            throw new UnreadableException("Field " + field + " has a decimal in Base64, which can't be decoded without"
+                    + " a schema. For later messages, set Debezium's " + DECIMAL_MODE + " to string, or"
+                    + " binary.handling.mode to hex if the column is binary. Edit this message to fill in the column's"
+                    + " value");
+        }
+    }
+
+    /**
+     * Returns whether a row of a change event has a decimal in Base64. Without padding, a decimal can't be told from a
+     * word: 39326.75 is sent as {@code PAID}. {@link #mayHaveDecimal} covers that case.
+     */
+    private static boolean hasDecimal(Object value, Location location, JsonBody body) {
+        if (body.hasConnectSchema() || !hasTextInRow(value, location, DebeziumValues::isPaddedInteger)) {
+            return false;
+        }
+        // Other publishers also have a member "after", as for a paging cursor, but no operation beside it.
+        String event = INTO_ROW.matcher(location.pointer()).replaceFirst("");
+        return !body.find(List.of(Location.at(event + "/op"), Location.at(event + "/payload/op")))
+                .isEmpty();
+    }
+
+    /** Returns whether text is exactly what Kafka Connect writes for some unscaled decimal, and has padding. */
+    private static boolean isPaddedInteger(String text) {
+        return PADDED_BASE64.matcher(text).matches()
+                && text.equals(Base64.getEncoder()
+                        .encodeToString(new BigInteger(Base64.getDecoder().decode(text)).toByteArray()));
     }
 
     static boolean hasInfinity(Object value, Location location, JsonBody body) {
@@ -60,7 +111,7 @@ final class DebeziumValues {
     static @Nullable String whyNoNumber(Value value, Location location, JsonBody body) {
         String text = value.text();
         if (text != null && hasPlaceholder(text)) {
-            return "The text is Debezium's " + UNAVAILABLE;
+            return "The text is " + PLACEHOLDER_AND_FIX;
         } else if (text != null && INFINITE_TEXT.matcher(text).matches()) {
             return "The text stands for infinity; to accept it, declare the field as string";
         }

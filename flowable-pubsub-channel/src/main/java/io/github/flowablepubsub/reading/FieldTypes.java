@@ -43,7 +43,14 @@ public final class FieldTypes {
         String type = isStandard(field.getType()) ? field.getType() : "string";
         if (value.kind() == Kind.NULL) {
             return null;
-        } else if (type.equals("json") || field.isFullPayload() || (field.getType() == null && text == null)) {
+        } else if (type.equals("json") || field.isFullPayload()) {
+            return value.json().get();
+        } else if (value.kind() == Kind.ELEMENTS && value.items() != null) {
+            throw new UnreadableException(target -> "Field " + field.getName() + " must be a single value, but the"
+                    + " message has several XML elements for it. Fix the " + target + ", or say in mapping.fields"
+                    + " which one counts, with an XPath such as /order/amount[1] or sum(/order/amount). To get all,"
+                    + " declare the field as json in event " + eventKey + ", and add it to mapping.lists");
+        } else if (field.getType() == null && text == null) {
             return value.json().get();
         } else if (text != null && type.equals("string")) {
             return text;

@@ -31,12 +31,8 @@ final class SuspectValues {
                             + (body instanceof XmlBody ? ", or map the field with normalize-space()" : ""));
         } else if (location != null && body.doubts.containsKey(location)) {
             hints.put(name, name + " may be wrong: " + body.doubts.get(location));
-        } else if (value != null && DebeziumValues.hasPlaceholder(value)) {
-            hints.put(
-                    name,
-                    name + " has Debezium's " + DebeziumValues.UNAVAILABLE
-                            + " in place of a large value that the update"
-                            + " has not changed; set the table's REPLICA IDENTITY to FULL");
+        } else if (field.isFullPayload() && value != null && DebeziumValues.hasPlaceholder(value)) {
+            hints.put(name, name + " has " + DebeziumValues.PLACEHOLDER_AND_FIX);
         } else if (location != null && value != null && body instanceof JsonBody json) {
             if (DebeziumValues.hasInfinity(value, location, json)) {
                 hints.put(

@@ -68,10 +68,7 @@ class TreeBody extends Body {
     @Override
     final Value wholeAsValue() {
         // Take only the kind from find(), which may decode values: a full payload stays as it was published.
-        Kind kind = kind();
-        // An empty body is read as an empty object, which must not become an item.
-        boolean empty = kind == Kind.OBJECT && top != null && top.lastToken - top.firstToken == 1;
-        return empty ? new Value(Kind.ARRAY, null, FlowableJson::array) : new Value(kind, null, this::whole);
+        return new Value(kind(), null, this::whole);
     }
 
     @Override

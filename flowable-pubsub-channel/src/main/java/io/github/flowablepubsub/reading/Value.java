@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import com.google.common.collect.Iterables;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -90,7 +91,10 @@ record Value(
 
     private static Object listOf(Kind kind, Object single) {
         Object array = FlowableJson.array();
-        if (kind != Kind.NULL) {
+        // An empty body is read as {}, and some publishers write a list without items that way.
+        boolean emptyObject =
+                kind == Kind.OBJECT && single instanceof Iterable<?> members && Iterables.isEmpty(members);
+        if (kind != Kind.NULL && !emptyObject) {
             FlowableJson.add(
                     array, null, single instanceof String text ? FlowableJson.scalar(Kind.TEXT, text) : single);
         }

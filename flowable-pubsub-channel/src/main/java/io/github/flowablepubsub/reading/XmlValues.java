@@ -28,16 +28,6 @@ final class XmlValues {
             Supplier<Object> items = isEmptyElement(nodes.get(0)) ? FlowableJson::array : list;
             return only.kind() == Kind.NULL ? only : new Value(only.kind(), only.text(), only.json(), items);
         }
-        // Of repeated top-level elements with exactly the field's name, Flowable takes the first. Any other repeated
-        // element has no single text value.
-        Value exact = nodes.stream()
-                .filter(node -> location.path().isEmpty() && node.getNodeName().equals(location.child()))
-                .findFirst()
-                .map(node -> of(node, where))
-                .orElse(null);
-        if (exact != null && exact.kind() != Kind.NULL) {
-            return new Value(exact.kind(), exact.text(), list, list);
-        }
         return new Value(Kind.ELEMENTS, null, list, list);
     }
 

@@ -110,7 +110,7 @@ class BodiesTest {
             a:string b:boolean | `` | <o><a xsi:nil='true'/><b>0</b></o> | {a=null, b=false}
             a:json | `` | <o><a u='kg'>1</a></o> | {a={'@u':'kg','#text':'1'}}
             a:json | 'fields': {'a': '/o/l/a'} | <o xmlns='u' xmlns:s='u'><l><a>1</a></l><s:l><t:a xmlns:t='u'>2</t:a><a>3</a></s:l></o> | {a=['1','2','3']}
-            a:string | `` | <o xmlns='u' xmlns:s='u'><s:a>1</s:a><a>2</a></o> | {a=2}
+            a:string | `` | <o xmlns='u' xmlns:s='u'><s:a>1</s:a><a>2</a></o> | several XML elements
             a:json | 'lists': ['a'] | <o><a>[1, 2.50]</a></o> | {a=[1,2.50]}
             a:json | `` | <o><a>[1] and more</a></o> | {a=[1] and more}
             """)

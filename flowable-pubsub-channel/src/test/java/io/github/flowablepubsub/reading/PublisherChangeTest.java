@@ -225,7 +225,7 @@ class PublisherChangeTest {
             dueDate:string | {'k': 1, 'due_date': 1} | /due_date exists
             amount:long | <o><k>1</k><amountEur>1</amountEur></o> | /amountEur exists
             sourceApp:string:header | {'k': 1} | attribute source exists
-            a:string | {'k': 1, 'a': '__debezium_unavailable_value'} | REPLICA IDENTITY
+            all:json:full | {'k': 1, 'a': '__debezium_unavailable_value'} | REPLICA IDENTITY
             after:json | {'k': 1, 'after': {'until': '-infinity'}} | infinity
             a:long | {'k': 1, 'a': 9223372036825200000} | infinity
             a:string | {'k': 1, 'a': 'infinity'} |
