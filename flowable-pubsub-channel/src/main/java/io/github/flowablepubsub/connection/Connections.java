@@ -36,6 +36,11 @@ public final class Connections {
         return autoCreate;
     }
 
+    /** Returns whether all channels use an emulator, as they do in local mode and with the test kit. */
+    public boolean usesEmulator() {
+        return app.emulatorHost() != null;
+    }
+
     /**
      * Returns the connection of an inbound channel. Its default credentials may change when another channel is
      * deployed; see {@link DefaultCredentials}.
@@ -54,7 +59,7 @@ public final class Connections {
 
     private PubSubConnection of(
             String channelKey, @Nullable ConnectionSettings settings, @Nullable String ofDirection) {
-        if (app.emulatorHost() != null) {
+        if (usesEmulator()) {
             return app;
         }
         String endpoint = ofDirection == null ? app.endpoint() : ofDirection;

@@ -4,6 +4,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.support.Threads;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -11,6 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.flowable.common.engine.impl.context.Context;
+import org.flowable.common.engine.impl.db.DbSqlSession;
 
 /**
  * Checks that the database accepts writes; a read would also succeed on a replica. All callers of a node share one
@@ -37,11 +41,16 @@ public final class DatabaseProbe {
      */
     private static final int LARGE_STATEMENT_BYTES = 512 * 1024;
 
+    /** Matches the URL of an in-memory H2 database, whether embedded or in a server. */
+    private static final Pattern IN_MEMORY =
+            Pattern.compile("jdbc:h2:((tcp|ssl)://[^/]+/)?(mem|(nioM|m)em(FS|LZF)):.*", Pattern.DOTALL);
+
     private final InboxTransactions transactions;
     private final ThreadFactory threads = Threads.named("pubsub-probe");
 
     private CompletableFuture<Boolean> latest = CompletableFuture.completedFuture(true);
     private volatile long failureCachedUntil = System.nanoTime();
+    private volatile boolean inMemory;
 
     public DatabaseProbe(InboxTransactions transactions) {
         this.transactions = transactions;
@@ -93,17 +102,32 @@ public final class DatabaseProbe {
         }
     }
 
+    /** Returns whether the database loses its data when it stops. Only known once a probe has succeeded. */
+    public boolean isInMemory() {
+        return inMemory;
+    }
+
     private boolean write() {
         Lane lane = new Lane(ChannelId.UNIQUE_STARTS, "probe " + UUID.randomUUID());
         try {
             return transactions.call(session -> {
                 session.inbox().createLanes(List.of(lane));
                 session.cleanup().removeLanes(lane.channel(), List.of(lane.orderKey()));
+                inMemory = hasInMemoryUrl(Context.getCommandContext().getSession(DbSqlSession.class));
                 return true;
             });
         } catch (RuntimeException e) {
             failureCachedUntil = System.nanoTime() + FAILURE_CACHE_TIME.toNanos();
             throw e;
+        }
+    }
+
+    private static boolean hasInMemoryUrl(DbSqlSession session) {
+        try {
+            String url = session.getSqlSession().getConnection().getMetaData().getURL();
+            return url != null && IN_MEMORY.matcher(url).matches();
+        } catch (SQLException e) {
+            throw new IllegalStateException("Can't ask the database for its URL", e);
         }
     }
 }

@@ -31,7 +31,7 @@ class ChannelConnectionTest {
         PubSubConnection app = new PubSubConnection("sample", null, "127.0.0.1:1", NoCredentialsProvider.create());
         try (ServerSocket endpoint = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Lab lab = Lab.start(
-                        TestDatabase.H2.create(),
+                        TestDatabase.POSTGRES.create(),
                         Map.of("own", credentials),
                         settings -> settings.setConnection(app))) {
             String connection = ", \"connection\": {\"endpoint\": \"127.0.0.1:%d\","

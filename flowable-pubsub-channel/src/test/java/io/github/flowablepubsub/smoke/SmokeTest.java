@@ -105,7 +105,8 @@ class SmokeTest {
     private static void rejectFirstOfAKey(PubSubConnection connection, String projectNumber, Consumer<String> check)
             throws IOException {
         try (SmokeResources resources = new SmokeResources(connection);
-                Node node = Node.start(TestDatabase.H2.create(), new PubSubSettings().setConnection(connection))) {
+                Node node =
+                        Node.start(TestDatabase.POSTGRES.create(), new PubSubSettings().setConnection(connection))) {
             String deadLetters = resources.create(subscription -> subscription.setEnableMessageOrdering(false));
             String name =
                     resources.create(subscription -> subscription.setDeadLetterPolicy(DeadLetterPolicy.newBuilder()
@@ -154,7 +155,7 @@ class SmokeTest {
     }
 
     private static void roundTrip(PubSubConnection connection, String name, TopicAdminClient topics) {
-        Database database = TestDatabase.H2.create();
+        Database database = TestDatabase.POSTGRES.create();
         try (Node node = Node.start(database, new PubSubSettings().setConnection(connection))) {
             node.deployProcess(Models.PROCESS)
                     .deployEvents(Map.of(

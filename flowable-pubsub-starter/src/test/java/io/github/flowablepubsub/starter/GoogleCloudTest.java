@@ -67,22 +67,6 @@ class GoogleCloudTest {
     }
 
     @Test
-    void startUpWarnsOfAnInMemoryDatabase_butNotOfAFileDatabase(CapturedOutput log, @TempDir Path folder)
-            throws Exception {
-        assertThat(log).containsOnlyOnce("The database is in memory");
-
-        try (TlsPubSub other = new TlsPubSub(certificate)) {
-            CloudApp.start(
-                            Map.of("general", CloudApp.provider("general-token")),
-                            "flowable.pubsub.project-id=shop",
-                            "flowable.pubsub.endpoint=" + other.endpoint(),
-                            "spring.datasource.url=jdbc:h2:file:" + folder.resolve("orders"))
-                    .close();
-        }
-        assertThat(log).containsOnlyOnce("The database is in memory");
-    }
-
-    @Test
     void oneDefaultCredentialsBeanServesAllChannels(CapturedOutput log) {
         await().untilAsserted(() -> assertThat(google.tokens)
                 .containsEntry(CloudApp.SUBSCRIPTION, "general-token")

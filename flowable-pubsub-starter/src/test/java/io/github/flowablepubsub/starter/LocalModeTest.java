@@ -35,6 +35,7 @@ class LocalModeTest {
         URI url;
         try (CloudApp app = CloudApp.start(
                 Map.of(),
+                "spring.datasource.url=jdbc:h2:mem:local-mode",
                 "flowable.pubsub.embedded.enabled=true",
                 "flowable.pubsub.embedded.http-port=0",
                 "management.endpoints.web.exposure.include=pubsubinbox",
@@ -45,7 +46,7 @@ class LocalModeTest {
             Matcher command = Pattern.compile("curl (http://127.0.0.1:\\d+/topics/order-completed) -d '(.*)'")
                     .matcher(log.getAll());
             assertThat(command.find()).isTrue();
-            assertThat(log).contains("Local mode", "not Google Cloud").doesNotContain("The database is in memory");
+            assertThat(log).contains("Local mode", "not Google Cloud").doesNotContain("database is in memory");
             url = URI.create(command.group(1));
 
             assertThat(post(url, command.group(2))).startsWith("Published message");
