@@ -97,6 +97,9 @@ final class ChannelRefresh {
             return;
         }
         try {
+            if (!node.commits.passes()) {
+                return; // without channels, the node acks nothing and runs no step
+            }
             if (node.channels.reconcile(registry)) {
                 undeployed = true;
             }

@@ -32,6 +32,7 @@ import io.github.flowablepubsub.operations.TokenRepair;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.relay.Relay;
+import io.github.flowablepubsub.store.CommitCheck;
 import io.github.flowablepubsub.store.DatabaseProbe;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MessageStore;
@@ -76,6 +77,7 @@ final class Components {
 
     final DeadLetterJobs jobs;
     final InboxTransactions transactions;
+    final CommitCheck commits;
     final MessageStore store;
     final PausedChannels paused;
 
@@ -118,6 +120,7 @@ final class Components {
         jobs = new DeadLetterJobs(
                 engine, channels, settings.showPayload, settings.consoleUrl, this::offerRepaired, events::publish);
         transactions = new InboxTransactions(engine.getCommandExecutor(), engine.getDataSource(), jobs::follow);
+        commits = new CommitCheck(engine, transactions);
         store = new MessageStore(transactions, channels::predecessors, settings.storeHooks, publishTolerance(settings));
         MessageUpdates updates = new MessageUpdates(channels::predecessors);
         paused = new PausedChannels(transactions);

@@ -151,15 +151,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
      * plugin. Empty if the relay works. Never blocks.
      */
     public Optional<String> relayFailure() {
-        return node.relay.failure();
-    }
-
-    /**
-     * Returns a warning with its fix if Flowable's own commands run without a transaction, as when the engine's
-     * transaction manager serves another data source. Never blocks.
-     */
-    public Optional<String> transactionWarning() {
-        return warnings.transactionWarning();
+        return node.commits.refusal().or(node.relay::failure);
     }
 
     /** Returns the deliveries that are stuck on this node, longest first. Never blocks. */

@@ -13,7 +13,6 @@ import io.github.flowablepubsub.support.Texts;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
-import java.util.Optional;
 import java.util.Set;
 import org.flowable.common.engine.api.Engine;
 import org.flowable.common.engine.api.engine.EngineLifecycleListener;
@@ -42,26 +41,18 @@ final class SetupWarnings implements EngineLifecycleListener {
      */
     private @Nullable ProcessEngineConfiguration engine;
 
-    private volatile Optional<String> transactionWarning = Optional.empty();
-
     @Override
     public synchronized void onEngineBuilt(Engine built) {
         ProcessEngineConfiguration configuration = ((ProcessEngine) built).getProcessEngineConfiguration();
         engine = configuration;
         new InboxSchemaManager(configuration).uncheckedProblem().ifPresent(log::error);
         DatabaseWarnings.of(configuration).forEach(log::warn);
-        transactionWarning = DatabaseWarnings.ofTransactions(configuration);
-        transactionWarning.ifPresent(log::warn);
         if (!configuration.getEventDispatcher().isEnabled()) {
             log.warn("The engine's event dispatcher is off, so the Pub/Sub channel does not notice new event"
                     + " subscriptions or cancelled jobs. An early message then waits about a minute longer, and a"
                     + " cancelled step is not reported. Remove setEnableEventDispatcher(false): see"
                     + " docs/configuration.md#flowable-settings");
         }
-    }
-
-    Optional<String> transactionWarning() {
-        return transactionWarning;
     }
 
     synchronized void outboundChannelDeployed(String channel) {

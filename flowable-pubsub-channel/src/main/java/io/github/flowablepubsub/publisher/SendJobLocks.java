@@ -2,7 +2,6 @@ package io.github.flowablepubsub.publisher;
 
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.store.OwnTransaction;
 import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
@@ -142,10 +141,7 @@ final class SendJobLocks implements EngineLifecycleListener {
 
     private boolean isDone(String job, BooleanSupplier work) {
         try {
-            return jobs.getCommandExecutor().execute(context -> {
-                OwnTransaction.beginIfMissing(context);
-                return work.getAsBoolean();
-            });
+            return jobs.getCommandExecutor().execute(context -> work.getAsBoolean());
         } catch (RuntimeException e) {
             log.debug("Can't release the locks of send job {} now: {}", job, DatabaseFailures.summary(e));
             return false;

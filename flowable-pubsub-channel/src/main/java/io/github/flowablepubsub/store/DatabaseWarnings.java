@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
-import org.flowable.common.engine.impl.interceptor.CommandConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,28 +35,6 @@ public final class DatabaseWarnings {
             log.debug("Can't read the database's settings", e);
         }
         return warnings;
-    }
-
-    /** Returns a warning if the engine's commands run without a transaction. It gives none if that can't be read. */
-    public static Optional<String> ofTransactions(AbstractEngineConfiguration engine) {
-        try {
-            CommandConfig ownCommand = new CommandConfig().transactionRequiresNew();
-            if (!engine.getCommandExecutor().execute(ownCommand, OwnTransaction::beginIfMissing)) {
-                return Optional.empty();
-            }
-        } catch (RuntimeException e) {
-            log.debug("Can't find out whether the engine's commands have a transaction", e);
-            return Optional.empty();
-        }
-        String causeAndFix = SpringTransaction.manages(engine)
-                ? "its transaction manager does not serve its data source. First make each step that writes to another"
-                        + " database @Transactional, or its JPA changes will be dropped. Then, after setDataSource, add"
-                        + " engine.setTransactionManager(new DataSourceTransactionManager(engine.getDataSource()))"
-                : "it leaves transactions to a container that has begun none. Call"
-                        + " setTransactionsExternallyManaged(false), or use JtaProcessEngineConfiguration";
-        return Optional.of("Flowable's commands run without a transaction, so a failure can leave an instance half"
-                + " changed. Only the Pub/Sub channel's own commands begin one. The engine's connections are in"
-                + " auto-commit mode, because " + causeAndFix + ": see docs/databases.md#a-second-data-source");
     }
 
     private static Optional<String> durability(String databaseType, Connection connection) throws SQLException {

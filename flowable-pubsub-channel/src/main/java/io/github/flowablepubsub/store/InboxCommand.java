@@ -47,7 +47,6 @@ final class InboxCommand<T> implements Command<T>, CloseListener {
         current.addCloseListener(this);
         DbSqlSession opened = current.getSession(DbSqlSession.class);
         session = opened;
-        OwnTransaction.beginIfMissing(current);
         T returned = work.apply(opened);
         result = returned;
         return returned;

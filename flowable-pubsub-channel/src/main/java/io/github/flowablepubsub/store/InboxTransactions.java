@@ -20,6 +20,7 @@ import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.apache.ibatis.type.JdbcType;
 import org.flowable.common.engine.api.FlowableException;
+import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.common.engine.impl.interceptor.CommandConfig;
 import org.flowable.common.engine.impl.interceptor.CommandExecutor;
@@ -234,6 +235,7 @@ public final class InboxTransactions {
             // Set the isolation level for this transaction only: the application shares the connection, and not every
             // pool resets the level.
             statement.execute("set transaction isolation level read committed");
+            LockWaits.restore(Context.getCommandContext());
         } catch (SQLException e) {
             throw new IllegalStateException("Can't switch the connection to READ COMMITTED", e);
         }

@@ -1,101 +1,36 @@
 package io.github.flowablepubsub.store;
 
-import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.support.CloseListener;
 import java.sql.Connection;
 import java.sql.SQLException;
-import javax.sql.DataSource;
-import org.apache.ibatis.session.SqlSession;
-import org.flowable.common.engine.impl.AbstractEngineConfiguration;
-import org.flowable.common.engine.impl.cfg.jta.JtaTransactionContext;
-import org.flowable.common.engine.impl.context.Context;
-import org.flowable.common.engine.impl.db.DbSqlSession;
+import java.sql.Savepoint;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
-import org.flowable.engine.impl.util.CommandContextUtil;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A transaction that one of the plugin's commands begins itself, because the engine's transaction manager does not serve
- * the engine's data source. Without it, each statement would commit at once, and no lock would hold.
+ * A transaction that the plugin begins on a connection of the engine, because no transaction manager has done so.
+ * Without it, each statement would commit at once, and no lock would hold.
  */
-@Internal
-public final class OwnTransaction {
+final class OwnTransaction {
+
+    /** Just before the close listener with which Flowable reports the commit. */
+    static final int BEFORE_FLOWABLES_COMMIT = 9_999;
 
     private static final Logger log = LoggerFactory.getLogger(InboxTransactions.class);
 
-    /** Just before the close listener with which Flowable reports the commit. */
-    private static final int BEFORE_FLOWABLES_COMMIT = 9_999;
-
     private final Connection connection;
+    private @Nullable SQLException lost;
     private boolean committed;
     private boolean ended;
 
-    private OwnTransaction(Connection connection) {
+    OwnTransaction(Connection connection) {
         this.connection = connection;
     }
 
-    /**
-     * Begins a transaction for the command if its connection is in auto-commit mode. Otherwise it sends no statement.
-     *
-     * @return whether it has begun a transaction
-     */
-    public static boolean beginIfMissing(CommandContext command) {
-        SqlSession session = command.getSession(DbSqlSession.class).getSqlSession();
-        AbstractEngineConfiguration engine = CommandContextUtil.getProcessEngineConfiguration(command);
-        try {
-            if (!session.getConnection().getAutoCommit() || isGlobal(engine)) {
-                return false;
-            }
-            DataSource source = session.getConfiguration().getEnvironment().getDataSource();
-            if (SpringTransaction.manages(engine) && SpringTransaction.sharesConnectionsOf(source)) {
-                beginBesideSpring(source);
-                flushSpringFirst(command, engine);
-            } else {
-                beginWithin(command, session.getConnection());
-            }
-            return true;
-        } catch (SQLException e) {
-            throw new IllegalStateException("Can't begin a transaction", e);
-        }
-    }
-
-    /** Within a JTA transaction, MySQL's driver still reports auto-commit mode, and refuses a local commit. */
-    private static boolean isGlobal(AbstractEngineConfiguration engine) {
-        return Context.getTransactionContext() instanceof JtaTransactionContext
-                || SpringTransaction.isManagedByJta(engine);
-    }
-
-    /**
-     * Commits right after Spring's transaction, which holds the steps' writes to the app's database. If that one fails,
-     * as when JPA flushes, the message is retried. The opposite sequence would lose those writes.
-     */
-    private static void beginBesideSpring(DataSource source) throws SQLException {
-        OwnTransaction transaction = new OwnTransaction(SpringTransaction.holdConnection(source));
-        SpringTransaction.runFirst(transaction::commit, transaction::end);
-        transaction.connection.setAutoCommit(false);
-    }
-
-    /**
-     * Writes to the app's database before Flowable locks its rows. An app's transaction that holds an order's row and
-     * then calls Flowable would otherwise deadlock with this command, and neither database would notice.
-     */
-    private static void flushSpringFirst(CommandContext command, AbstractEngineConfiguration engine) {
-        command.addCloseListener(new CloseListener() {
-            @Override
-            public void closing(CommandContext beforeFlush) {
-                SpringTransaction.flush(engine);
-            }
-
-            @Override
-            public Integer order() {
-                return Integer.MAX_VALUE;
-            }
-        });
-    }
-
-    /** Commits before the command ends, because the command then closes its connection. */
-    private static void beginWithin(CommandContext command, Connection connection) throws SQLException {
+    /** Begins a transaction that commits before the command ends, because the command then closes its connection. */
+    static void beginWithin(CommandContext command, Connection connection) throws SQLException {
         OwnTransaction transaction = new OwnTransaction(connection);
         command.addCloseListener(new CloseListener() {
             @Override
@@ -108,18 +43,63 @@ public final class OwnTransaction {
                 return BEFORE_FLOWABLES_COMMIT;
             }
         });
+        transaction.begin(command);
+    }
+
+    /** Begins the transaction for its first command. If that command fails, the transaction ends. */
+    void begin(CommandContext command) throws SQLException {
         command.addCloseListener(new CloseListener() {
             @Override
             public void closeFailure(CommandContext failed) {
-                transaction.end();
+                end();
             }
         });
         connection.setAutoCommit(false);
+        LockWaits.limit(command);
+    }
+
+    /** Adds a further command. If it fails, only its own changes are undone, because the caller may catch the failure. */
+    void join(CommandContext command) throws SQLException {
+        Savepoint before = connection.setSavepoint();
+        command.addCloseListener(new CloseListener() {
+            @Override
+            public void closed(CommandContext done) {
+                try {
+                    connection.releaseSavepoint(before);
+                } catch (SQLException e) {
+                    lost = e;
+                }
+            }
+
+            @Override
+            public void closeFailure(CommandContext failed) {
+                try {
+                    connection.rollback(before);
+                } catch (SQLException e) {
+                    lost = e;
+                }
+            }
+        });
+    }
+
+    boolean isOpen() {
+        return !ended;
+    }
+
+    /** Throws if the database has given up the transaction, as MySQL does in a deadlock. */
+    void requireIntact() {
+        if (lost != null) {
+            throw new IllegalStateException("Flowable's database has rolled back the transaction", lost);
+        }
     }
 
     /** Also ends the transaction, because later callbacks may run Flowable's commands on this connection. */
-    private void commit() {
+    void commit() {
+        if (ended) {
+            return;
+        }
         try {
+            requireIntact();
             connection.commit();
             committed = true;
         } catch (SQLException e) {
@@ -133,7 +113,7 @@ public final class OwnTransaction {
      * Rolls back unless the transaction has committed, and restores auto-commit mode. Not every pool does that, and
      * Flowable's next command on this connection would then never commit.
      */
-    private void end() {
+    void end() {
         if (ended) {
             return;
         }

@@ -6,6 +6,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,27 @@ final class SpringTransaction {
     private static final String CONNECTIONS = "org.springframework.jdbc.datasource.DataSourceUtils";
     private static final String CALLBACK = "org.springframework.transaction.support.TransactionSynchronization";
     private static final String CALLBACKS = CALLBACK + "Manager";
+    private static final String BEANS = "org.springframework.beans.factory.ListableBeanFactory";
+    private static final String CONTEXT = "org.springframework.context.ApplicationContext";
+    private static final String SINGLETONS = "org.springframework.beans.factory.config.SingletonBeanRegistry";
+    private static final String SIMPLE_DEFINITION =
+            "org.springframework.transaction.support.DefaultTransactionDefinition";
+    private static final String NONE_RUNNING = "org.springframework.transaction.IllegalTransactionStateException";
+    private static final int PROPAGATION_MANDATORY = 2;
+    private static final int STATUS_COMMITTED = 0;
+
+    /** The methods of Spring's {@code TransactionSynchronization} that the plugin uses. */
+    interface Callbacks {
+        void suspend();
+
+        void resume();
+
+        void beforeCommit();
+
+        void afterCommit();
+
+        void afterCompletion(boolean committed);
+    }
 
     private SpringTransaction() {}
 
@@ -37,12 +59,66 @@ final class SpringTransaction {
         return call(type(ENGINE), engine, "getTransactionManager", List.of());
     }
 
+    /**
+     * Returns whether the app has a transaction manager besides the engine's. Within a transaction of that manager,
+     * Flowable begins none.
+     */
+    static boolean hasAnotherManager(AbstractEngineConfiguration engine) {
+        Object app = manages(engine) ? call(type(ENGINE), engine, "getApplicationContext", List.of()) : null;
+        if (app == null) {
+            return false;
+        }
+        // Names, because creating a manager's bean while the engine is built could close a cycle of beans.
+        List<Class<?>> withoutCreating = List.of(Class.class, boolean.class, boolean.class);
+        String[] names =
+                (String[]) call(type(BEANS), app, "getBeanNamesForType", withoutCreating, type(MANAGER), true, false);
+        return names.length > 1 || (names.length == 1 && !managerOf(engine).equals(singleton(app, names[0])));
+    }
+
+    private static @Nullable Object singleton(Object app, String name) {
+        Object beans = call(type(CONTEXT), app, "getAutowireCapableBeanFactory", List.of());
+        return call(type(SINGLETONS), beans, "getSingleton", List.of(String.class), name);
+    }
+
+    static boolean keepsSynchronizations() {
+        return (Boolean) call(type(CALLBACKS), null, "isSynchronizationActive", List.of());
+    }
+
+    /** Returns whether the engine's manager has a transaction on this thread. */
+    static boolean isRunning(AbstractEngineConfiguration engine) {
+        return running(engine).isPresent();
+    }
+
     /** Has the running transaction write its pending changes, such as those of JPA. */
     static void flush(AbstractEngineConfiguration engine) {
-        Object[] joinTheRunningOne = {null};
-        Object status =
-                call(type(MANAGER), managerOf(engine), "getTransaction", List.of(type(DEFINITION)), joinTheRunningOne);
-        call(type(STATUS), status, "flush", List.of());
+        running(engine).ifPresent(status -> call(type(STATUS), status, "flush", List.of()));
+    }
+
+    private static Optional<Object> running(AbstractEngineConfiguration engine) {
+        try {
+            Object join = type(SIMPLE_DEFINITION).getConstructor(int.class).newInstance(PROPAGATION_MANDATORY);
+            return Optional.of(
+                    call(type(MANAGER), managerOf(engine), "getTransaction", List.of(type(DEFINITION)), join));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("This version of Spring lacks a constructor of " + SIMPLE_DEFINITION, e);
+        } catch (RuntimeException e) {
+            if (is(e, NONE_RUNNING)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    static @Nullable Object resource(Object key) {
+        return call(type(CALLBACKS), null, "getResource", List.of(Object.class), key);
+    }
+
+    static void bind(Object key, Object resource) {
+        call(type(CALLBACKS), null, "bindResource", List.of(Object.class, Object.class), key, resource);
+    }
+
+    static void unbind(Object key) {
+        call(type(CALLBACKS), null, "unbindResourceIfPossible", List.of(Object.class), key);
     }
 
     /** Returns whether all callers within a transaction get the same connection from this data source. */
@@ -60,11 +136,14 @@ final class SpringTransaction {
      * Registers callbacks that run before all others, and before Spring closes the shared connection. If
      * {@code afterCommit} throws, Spring skips the other callbacks of that kind, and the caller gets the exception.
      */
-    static void runFirst(Runnable afterCommit, Runnable afterCompletion) {
+    static void runFirst(Callbacks callbacks) {
         InvocationHandler handler = (self, method, arguments) -> {
             switch (method.getName()) {
-                case "afterCommit" -> afterCommit.run();
-                case "afterCompletion" -> afterCompletion.run();
+                case "suspend" -> callbacks.suspend();
+                case "resume" -> callbacks.resume();
+                case "beforeCommit" -> callbacks.beforeCommit();
+                case "afterCommit" -> callbacks.afterCommit();
+                case "afterCompletion" -> callbacks.afterCompletion(arguments[0].equals(STATUS_COMMITTED));
                 default -> {
                     return answer(self, method.getName(), arguments);
                 }

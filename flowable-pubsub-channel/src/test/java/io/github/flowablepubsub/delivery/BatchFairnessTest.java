@@ -1,11 +1,9 @@
 package io.github.flowablepubsub.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.github.flowablepubsub.lab.Host;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
@@ -295,8 +293,6 @@ class BatchFairnessTest {
         publish("orders", List.of("async-0", "async-1", "async-2", "async-3"), "hang");
 
         Lab.eventually("all steps to run", () -> hanging.getQueueLength() == 4);
-        // A job unlocks its instance before it writes its changes, so only a transaction keeps the next job out.
-        assumeTrue(Host.CURRENT.givesFlowableTransactions(), "the parent's exclusive jobs exclude each other");
         hanging.release(1000);
         Lab.eventually("the batch to end", () -> lab.database.count("ACT_RU_EXECUTION", "ID_ = '" + parent + "'") == 0);
         assertThat(steps).hasSize(4);

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.flowablepubsub.executor.TimedOrders.Gate;
 import io.github.flowablepubsub.executor.TimedOrders.Point;
-import io.github.flowablepubsub.lab.Host;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
@@ -170,9 +169,6 @@ abstract class ForgottenLocksContract {
     }
 
     private Gate fireTimerUntil(Point point, Consumer<JobEntity> beforeLocking) {
-        assumeTrue(
-                point != Point.RECORDING_FAILURE || Host.CURRENT.givesFlowableTransactions(),
-                "Only a rollback leaves the lock of a failed job in place");
         Gate locking = orders.stopAt(Point.BEFORE_LOCKING);
         JobEntity job = orders.fireTimer(instance);
         locking.awaitThread();

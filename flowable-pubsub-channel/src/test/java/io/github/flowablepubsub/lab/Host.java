@@ -23,9 +23,4 @@ public interface Host {
     default boolean poolsConnections() {
         return false;
     }
-
-    /** Returns whether Flowable's own commands, such as a job's, run in a transaction. The plugin's always do. */
-    default boolean givesFlowableTransactions() {
-        return true;
-    }
 }

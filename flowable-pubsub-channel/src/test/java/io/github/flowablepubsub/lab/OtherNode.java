@@ -2,7 +2,6 @@ package io.github.flowablepubsub.lab;
 
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceLockMapper.LockTimeout;
-import io.github.flowablepubsub.store.OwnTransaction;
 import java.util.concurrent.CompletableFuture;
 import org.flowable.engine.ProcessEngine;
 
@@ -13,7 +12,6 @@ public final class OtherNode {
     /** Holds an instance's lock in the database, as a slow delivery does, while the work runs on another thread. */
     public static void holdLock(ProcessEngine engine, String instance, Runnable work) {
         engine.getManagementService().executeCommand(command -> {
-            OwnTransaction.beginIfMissing(command);
             boolean unused = InboxSession.of(command).lockInstance(instance, LockTimeout.LONG);
             return CompletableFuture.runAsync(work).join();
         });

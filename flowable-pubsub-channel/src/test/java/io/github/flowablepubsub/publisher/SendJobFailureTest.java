@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.flowablepubsub.lab.BillingLab;
-import io.github.flowablepubsub.lab.Host;
 import io.github.flowablepubsub.lab.InterceptedDataSource;
 import io.github.flowablepubsub.lab.InterceptedDataSource.Call;
 import io.github.flowablepubsub.lab.InterceptedDataSource.Interceptor;
@@ -183,10 +182,6 @@ class SendJobFailureTest {
                         frames.anyMatch(frame -> frame.getClassName().equals(ExecuteAsyncRunnable.class.getName())));
     }
 
-    private static void assumeJobsCommit() {
-        assumeTrue(Host.CURRENT.givesFlowableTransactions(), "a job has a commit that can fail");
-    }
-
     private static boolean commitsSend(Call call) {
         return call.isCommitOf(DELETE_JOB) && !call.isCommitOf("insert into act_ru_timer_job");
     }
@@ -194,7 +189,6 @@ class SendJobFailureTest {
     @ParameterizedTest
     @CsvSource({"08006, P1D", "57014, PT0S", "53100, PT1S"})
     void aTemporaryDatabaseFailureDoesNotReduceTheSendJobsRetries(String sqlState, String giveUpAfter) {
-        assumeJobsCommit();
         deploy("{\"giveUpAfter\": \"" + giveUpAfter + "\"}", send("first"));
         AtomicInteger failures = new AtomicInteger();
         fault = call -> {
@@ -215,7 +209,6 @@ class SendJobFailureTest {
 
     @Test
     void aDatabaseFailureDoesNotCountAgainstATasksRetryCycle() {
-        assumeJobsCommit();
         String cycle = "<flowable:failedJobRetryTimeCycle>R7/PT1H</flowable:failedJobRetryTimeCycle>";
         deploy("{}", Models.sendTask("first", "sent", name, cycle));
         fault = call -> {
@@ -280,7 +273,6 @@ class SendJobFailureTest {
 
     @Test
     void aCommitThatKeepsFailingEventuallyUsesUpARetry() {
-        assumeJobsCommit();
         deploy("{}", send("first"));
         fault = call -> {
             if (commitsSend(call)) {
@@ -359,7 +351,6 @@ class SendJobFailureTest {
 
     @Test
     void aDatabaseFailureStillUsesUpARetryIfTheJobSendsToANonPubSubChannel() {
-        assumeJobsCommit();
         deploy("{}", send("first"));
         OutboundChannelModel channel = (OutboundChannelModel) jobs.executeCommand(
                 command -> CommandContextUtil.getEventRepositoryService(command).getChannelModelByKey(name));
@@ -404,7 +395,6 @@ class SendJobFailureTest {
     @ParameterizedTest
     @ValueSource(strings = {"update act_ru_execution set lock_time_", DELETE_JOB})
     void aCommitWhoseConfirmationIsLostLeavesNoJobLocked(String statement) {
-        assumeJobsCommit();
         assumeTrue(
                 statement.equals(DELETE_JOB)
                         || ExecuteAsyncRunnable.class.getResource("JobExecutionObservation.class") != null,

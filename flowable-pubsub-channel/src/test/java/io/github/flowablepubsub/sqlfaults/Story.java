@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.lab.BillingLab;
 import io.github.flowablepubsub.operations.PubSubInboxService;
-import io.github.flowablepubsub.store.OwnTransaction;
 import io.github.flowablepubsub.support.Causes;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -91,20 +90,11 @@ final class Story {
 
     private void start() {
         repeatUntil(
-                () -> shop.database.count("ACT_RU_EXECUTION", "BUSINESS_KEY_ = '" + order + "'") > 0,
-                this::startAtomically);
+                () -> shop.database.count("ACT_RU_EXECUTION", "BUSINESS_KEY_ = '" + order + "'") > 0, () -> shop.node
+                        .engine
+                        .getRuntimeService()
+                        .startProcessInstanceByKey("order", order, Map.of("auftragId", order, "received", "")));
         awaitRow(early, "DONE null");
-    }
-
-    /** On a second data source, Flowable's own command has no transaction, and a fault would leave half an instance. */
-    private void startAtomically() {
-        shop.node.engine.getManagementService().executeCommand(command -> {
-            OwnTransaction.beginIfMissing(command);
-            return shop.node
-                    .engine
-                    .getRuntimeService()
-                    .startProcessInstanceByKey("order", order, Map.of("auftragId", order, "received", ""));
-        });
     }
 
     private void failWithSuccessor() {

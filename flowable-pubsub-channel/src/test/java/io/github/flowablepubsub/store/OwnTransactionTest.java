@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.reflect.Reflection;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubSettings;
-import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.lang.reflect.InvocationTargetException;
@@ -59,11 +58,7 @@ class OwnTransactionTest {
     @ParameterizedTest
     @EnumSource
     void aCommandCommitsOrRollsBackAsAWholeAndRestoresAutoCommit(Engine kind) {
-        try (LogLines log = new LogLines()) {
-            start(kind);
-            assertThat(log.about("Flowable's commands run without a transaction"))
-                    .hasSize(1);
-        }
+        start(kind);
 
         assertThatThrownBy(this::writeAndFail).hasStackTraceContaining("after the write");
         assertThat(calls).endsWith("rollback", "setAutoCommit true", "close");
