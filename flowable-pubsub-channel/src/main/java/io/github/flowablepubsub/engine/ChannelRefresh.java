@@ -105,7 +105,6 @@ final class ChannelRefresh {
             }
             warnings.checkChannels(node.channels);
             warnings.checkMessageNames(node.channels);
-            warnings.checkDatabase(node, registry);
             if (undeployed) {
                 warnAboutLeftMessages();
                 undeployed = false;

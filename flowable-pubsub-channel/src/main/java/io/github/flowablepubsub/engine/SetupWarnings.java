@@ -10,13 +10,10 @@ import io.github.flowablepubsub.store.DatabaseWarnings;
 import io.github.flowablepubsub.store.InboxSchemaManager;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Texts;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.flowable.common.engine.api.Engine;
 import org.flowable.common.engine.api.engine.EngineLifecycleListener;
-import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.ProcessEngineConfiguration;
 import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;
@@ -120,27 +117,6 @@ final class SetupWarnings implements EngineLifecycleListener {
                             + " \"type\": see docs/modelling.md#several-messages-on-one-channel",
                     channel.id(),
                     Texts.printable(config.onlyEvent()));
-        }
-    }
-
-    /**
-     * Warns once if this node would store messages from real Pub/Sub, not an emulator, in an in-memory database. Acked
-     * messages would be lost when the application stops.
-     */
-    void checkDatabase(Components node, AbstractEngineConfiguration database) {
-        boolean acksRealMessages = node.settings.subscriberEnabled
-                && node.settings.connection.app().emulatorHost() == null
-                && !node.channels.all().isEmpty();
-        if (acksRealMessages && "h2".equals(database.getDatabaseType()) && channelNotices.allows("database")) {
-            try (Connection connection = database.getDataSource().getConnection()) {
-                if (connection.getMetaData().getURL().startsWith("jdbc:h2:mem")) {
-                    log.warn(
-                            "The database is in memory, but the channels consume from a real Pub/Sub endpoint. Acked"
-                                    + " messages are lost when the app stops. Use a persistent database: see docs/deployment.md");
-                }
-            } catch (SQLException e) {
-                log.debug("Can't read the database's URL", e);
-            }
         }
     }
 
