@@ -85,6 +85,13 @@ class SystemTest {
     }
 
     @TestFactory
+    Stream<DynamicTest> anEventIsBookedOnceIfItsSenderIsRolledBack() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 12)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed, () -> playRace(node -> {}, nodes -> new RolledBackSends(nodes, seed).play())));
+    }
+
+    @TestFactory
     Stream<DynamicTest> theWorkThatACancellationDropsIsReported() {
         return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 3)
                 .mapToObj(seed -> DynamicTest.dynamicTest(
