@@ -30,7 +30,6 @@ final class SetupWarnings implements EngineLifecycleListener {
     private final LogLimit<String> executorWarnings = LogLimit.once();
     private final LogLimit<String> channelNotices = LogLimit.once();
     private final LogLimit<ChannelId> messageNameWarnings = LogLimit.once();
-    private final LogLimit<ChannelId> fixedEventWarnings = LogLimit.once();
 
     /**
      * The process engine's configuration; null until the engine is built. The event registry reads its channels before
@@ -79,7 +78,6 @@ final class SetupWarnings implements EngineLifecycleListener {
             BpmnMessageTarget target = channel.config().correlation();
             if (target != null) {
                 checkSingleMessageName(channel, target);
-                checkFixedEvent(channel, target);
             }
         }
     }
@@ -99,24 +97,6 @@ final class SetupWarnings implements EngineLifecycleListener {
                             + " correlation.messageNames: see docs/modelling.md#bpmn-message-events",
                     channel.id(),
                     Texts.printable(target.messageName()));
-        }
-    }
-
-    private void checkFixedEvent(RegisteredChannel channel, BpmnMessageTarget target) {
-        ChannelConfig config = channel.config();
-        boolean beanMayChangeEvent =
-                config.pipelineDelegateExpression() != null || config.eventTransformerDelegateExpression() != null;
-        if (target.messageNames().size() > 1
-                && config.onlyEvent() != null
-                && !beanMayChangeEvent
-                && fixedEventWarnings.allows(channel.id())) {
-            log.warn(
-                    "Channel {} lists several events in correlation.messageNames, but reads every message as event {},"
-                            + " because channelEventKeyDetection has a fixedValue. Remove fixedValue, which overrides"
-                            + " the other settings there, and name the place of the event type, as with \"jsonField\":"
-                            + " \"type\": see docs/modelling.md#several-messages-on-one-channel",
-                    channel.id(),
-                    Texts.printable(config.onlyEvent()));
         }
     }
 
