@@ -172,11 +172,13 @@ final class RecipeLab implements AutoCloseable {
     }
 
     void replyWithInvoice() {
-        publish("invoiceCreated", "{'orderId': '#', 'invoiceNumber': 'I-1'}");
+        publish("invoiceCreated", "{'orderId': '#', 'requestId': '%s', 'invoiceNumber': 'I-1'}".formatted(instance));
     }
 
     void replyWithQuote(int request, int price) {
-        publish("quoteCreated", "{'orderId': '#', 'request': %d, 'price': %d}".formatted(request, price));
+        publish(
+                "quoteCreated",
+                "{'orderId': '#', 'requestId': '%s', 'request': %d, 'price': %d}".formatted(instance, request, price));
     }
 
     void cancelOrder() {
@@ -376,7 +378,7 @@ final class RecipeLab implements AutoCloseable {
         return Stream.of("orders", "requests", "pickups").flatMap(topic -> lab.server.published(topic).stream());
     }
 
-    /** Returns each sent event's fields beside the order's id, such as {@code request:1}, or else the event's key. */
+    /** Returns each sent event's fields beside the ids of the order and the request, such as {@code request:1}, or else the event's key. */
     List<String> sent() {
         return published().stream()
                 .map(message -> summary(message).replace(orderId(), ""))
@@ -386,6 +388,7 @@ final class RecipeLab implements AutoCloseable {
     private static String summary(PubsubMessage message) {
         String fields = message.getData()
                 .toStringUtf8()
+                .replaceAll(",\"requestId\":\"[^\"]*\"|\"requestId\":\"[^\"]*\",", "")
                 .replaceAll(",\"orderId\":\"[^\"]*\"|\"orderId\":\"[^\"]*\",?|[{}\"]", "");
         return fields.isEmpty() ? message.getAttributesOrThrow("eventType") : fields.replace(',', '&');
     }

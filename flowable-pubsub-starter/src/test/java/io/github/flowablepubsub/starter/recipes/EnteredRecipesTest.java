@@ -85,7 +85,11 @@ class EnteredRecipesTest extends AllRecipes {
         billing.clear();
         for (Story.Step step : story.steps()) {
             if (step instanceof Story.Start start) {
-                runtime.startProcessInstanceByKey(story.process(), variables(start));
+                runtime.createProcessInstanceBuilder()
+                        .processDefinitionKey(story.process())
+                        .predefineProcessInstanceId(withIds("#I"))
+                        .variables(variables(start))
+                        .start();
             } else if (step instanceof Story.Publish start) {
                 publish(start.message());
             } else if (step instanceof Story.Complete task) {

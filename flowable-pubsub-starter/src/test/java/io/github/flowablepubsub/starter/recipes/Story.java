@@ -15,6 +15,7 @@ record Story(String process, List<Step> steps, String end, List<String> calls) {
 
     sealed interface Step {}
 
+    /** Starts an instance with the id {@code #I}. */
     record Start(Map<String, Object> variables) implements Step {}
 
     /** A message that starts the process, and so can't be entered. */
@@ -37,8 +38,10 @@ record Story(String process, List<Step> steps, String end, List<String> calls) {
         Message cancel = new Message("payments", "orderCancelled", Map.of("orderId", "#O", "reference", "#C"));
         Message refund = new Message(
                 "payments", "refundIssued", Map.of("orderId", "#O", "reference", "#R", "amount", 5, "reason", "late"));
-        Message invoice = new Message("replies", "invoiceCreated", Map.of("orderId", "#O", "invoiceNumber", "I-1"));
-        Message quote = new Message("replies", "quoteCreated", Map.of("orderId", "#O", "request", 2, "price", 90));
+        Message invoice = new Message(
+                "replies", "invoiceCreated", Map.of("orderId", "#O", "requestId", "#I", "invoiceNumber", "I-1"));
+        Message quote = new Message(
+                "replies", "quoteCreated", Map.of("orderId", "#O", "requestId", "#I", "request", 2, "price", 90));
         Map<String, Object> shipment = Map.of("shipmentId", "#S", "parcelIds", List.of("#A", "#B", "#C"));
         Step shipped = new Publish(new Message("shipments", "orderShipped", shipment));
         Step cancelShipment =
