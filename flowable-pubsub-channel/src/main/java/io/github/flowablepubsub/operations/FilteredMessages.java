@@ -28,7 +28,7 @@ final class FilteredMessages {
      */
     static @Nullable String whyNotRetryable(InboxMessage row, @Nullable RegisteredChannel channel) {
         if (row.cleared()) {
-            return "A retry needs its body, which was cleared after the retention period; have the publisher send it again";
+            return "A retry needs its body, which was cleared after the retention period; have the publisher send it again, or replay it with a seek";
         } else if (!FilterVerdict.mayBeRevised(row)) {
             return (row.finishedBy() == null ? "A bean of its channel" : "An operator")
                     + " has discarded it, which is final";

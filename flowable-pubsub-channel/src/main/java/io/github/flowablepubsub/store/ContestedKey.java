@@ -37,12 +37,18 @@ public record ContestedKey(List<Long> rows, boolean holderGone, boolean complete
     public static ContestedKey of(InboxSession session, InboxMessage message, List<ChannelId> predecessors) {
         ActionMapper.DedupKeys keys = session.actions().dedupKeys(message.id());
         String own = keys.current();
-        String suffix = DeduplicationKeys.conflictKey("", keys.bodyHash(), message.eventKey());
-        if (own == null || !own.endsWith(suffix)) {
+        List<String> suffixes = new ArrayList<>(DeduplicationKeys.resendKeys("", keys.bodyHash(), message.eventKey()));
+        suffixes.add(DeduplicationKeys.conflictKey("", keys.bodyHash(), message.eventKey()));
+        int suffix = suffixes.stream()
+                .filter(each -> own != null && own.endsWith(each))
+                .mapToInt(String::length)
+                .max()
+                .orElse(0);
+        if (own == null || suffix == 0) {
             // A key that was cut to fit its column does not reveal the contested key.
             return new ContestedKey(List.of(), false, own == null || own.length() < Keys.MAX_LENGTH);
         }
-        return of(session, own.substring(0, own.length() - suffix.length()), message, predecessors);
+        return of(session, own.substring(0, own.length() - suffix), message, predecessors);
     }
 
     /** Looks up the other messages with a stored message's deduplication key, also if that message is the holder. */

@@ -16,10 +16,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,17 +29,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message <em>takes</em> a key by inserting a row into {@code FLW_PUBSUB_DEDUP}, and is then the key's
  * <em>holder</em>. The table's primary key admits only one of two writers. To avoid deadlocks, new messages take their
- * keys in sorted order, before their lanes and inbox rows are inserted. Two derived keys block only exact copies:
+ * keys in sorted order, before their lanes and inbox rows are inserted. Derived keys block only further copies:
  *
  * <ul>
  *   <li>A message that has the holder's key but different content takes a <em>conflict key</em> instead, so that the
  *       message is parked only once however often it is published.
+ *   <li>A message that repeats a discarded holder takes a <em>resend key</em>, so that it is parked once instead of
+ *       dropped. The discard may have been a mistake, and the holder's body may be gone.
  *   <li>If an operator's edit has changed a row's key, the row gives up the old key when another message needs it. The
  *       row then takes an <em>original key</em>, which blocks copies of the unedited content.
  * </ul>
  */
 @Internal
 public final class DeduplicationKeys {
+
+    /** Stands for the body's hash in a resend key, which all resends share. Stored format: never change. */
+    private static final String ANY_BODY = "0".repeat(64);
 
     private final InboxSession session;
     private final List<ChannelId> channels;
@@ -65,6 +72,10 @@ public final class DeduplicationKeys {
      *     content is returned with a derived key and the reason {@code DUPLICATE_CONFLICT}
      */
     Deduplicated take(List<NewMessage> messages, List<String> duplicateIds) {
+        return take(messages, duplicateIds, /* parkResends= */ true);
+    }
+
+    private Deduplicated take(List<NewMessage> messages, List<String> duplicateIds, boolean parkResends) {
         loadHolders(messages);
         List<String> ignoredConflicts = new ArrayList<>();
         List<NewMessage> fresh = new ArrayList<>();
@@ -72,19 +83,24 @@ public final class DeduplicationKeys {
         for (NewMessage message : messages) {
             NewMessage own = message;
             Holder first = firstHolder(message);
+            String ignored = null;
             if (first != null
                     && difference(message, first) != null
                     && policy.ignoreConflicts()
                     && !isBroadcastAfterEntry(message, first)) {
-                ignoredConflicts.add(conflict(message, first));
+                ignored = conflict(message, first);
             } else if (first != null && difference(message, first) != null) {
-                String id = message.messageId();
-                own = NewMessages.with(
-                        message, id, conflictKey(message), Reason.DUPLICATE_CONFLICT, conflict(message, first));
-                first = holder(conflictKey(message), message);
+                own = parked(message, conflictKey(message), conflict(message, first));
+                first = conflictHolder(message);
+            }
+            if (parkResends && first != null && isResend(message, first)) {
+                String repeated = first.dedupKey().equals(conflictKey(message)) ? first.dedupKey() : own.dedupKey();
+                own = parked(message, resendKey(repeated, message.eventKey()), resend(first));
+                first = holders.get(own.dedupKey());
             }
             String key = own.dedupKey();
             if (first != null) {
+                Optional.ofNullable(ignored).ifPresent(ignoredConflicts::add);
                 duplicateIds.add(first.messageId());
             } else {
                 fresh.add(own);
@@ -99,7 +115,8 @@ public final class DeduplicationKeys {
                                     own.eventKey(),
                                     own.tenantId(),
                                     /* original= */ false,
-                                    /* free= */ false));
+                                    /* free= */ false,
+                                    /* abandoned= */ false));
                     taken.put(key, own);
                 }
             }
@@ -110,17 +127,34 @@ public final class DeduplicationKeys {
         return new Deduplicated(fresh, duplicateIds, ignoredConflicts);
     }
 
-    /** Deduplicates a message that is already stored. The message does not count as a duplicate of its own row. */
-    Deduplicated takeAgain(NewMessage message) {
+    /** Returns whether a duplicate repeats a discarded message that was no resend itself. */
+    private static boolean isResend(NewMessage message, Holder first) {
+        return first.abandoned()
+                && message.reason() != Reason.FILTERED
+                && !resendKeys(message).contains(first.dedupKey());
+    }
+
+    private static NewMessage parked(NewMessage message, String key, String error) {
+        return NewMessages.with(message, message.messageId(), key, Reason.DUPLICATE_CONFLICT, error);
+    }
+
+    /**
+     * Deduplicates a message that is already stored. The message does not count as a duplicate of its own row.
+     *
+     * @param parkResends whether a repeat of a discarded message takes a resend key, or counts as a duplicate
+     */
+    Deduplicated takeAgain(NewMessage message, boolean parkResends) {
         if (message.dedupKey() == null) {
             return Deduplicated.of(message);
         }
-        Deduplicated result = take(List.of(message), new ArrayList<>());
+        Deduplicated result = take(List.of(message), new ArrayList<>(), parkResends);
         if (!result.duplicateIds().contains(message.messageId())) {
             return result;
         }
-        Holder conflict = holders.get(conflictKey(message));
-        String own = conflict != null && isOwn(conflict, message) ? conflict.dedupKey() : message.dedupKey();
+        String own = Stream.concat(Stream.of(conflictKey(message)), resendKeys(message).stream())
+                .filter(key -> holders.containsKey(key) && isOwn(holders.get(key), message))
+                .findFirst()
+                .orElse(message.dedupKey());
         return Deduplicated.of(NewMessages.with(message, message.messageId(), own, null, null));
     }
 
@@ -145,9 +179,16 @@ public final class DeduplicationKeys {
             return original;
         }
         Holder first = holder(key, message);
-        // An earlier copy of this message may still be parked as a conflicting duplicate, even though the deduplication
-        // key itself has since been released.
-        return first != null ? first : holder(conflictKey(message), message);
+        // An earlier copy of this message may still hold a derived key, even though the deduplication key itself has
+        // since been released.
+        first = first != null ? first : conflictHolder(message);
+        return first != null ? first : holders.get(resendKey(key, message.eventKey()));
+    }
+
+    /** Returns the earlier message with this content that was parked as a conflict, or else its resend. */
+    private @Nullable Holder conflictHolder(NewMessage message) {
+        Holder conflict = holder(conflictKey(message), message);
+        return conflict != null ? conflict : holders.get(resendKey(conflictKey(message), message.eventKey()));
     }
 
     /**
@@ -193,6 +234,7 @@ public final class DeduplicationKeys {
             if (key != null) {
                 wanted.put(key, message);
                 keys.add(originalKey(key, message.bodyHash()));
+                keys.addAll(resendKeys(message));
                 for (String each : List.of(key, conflictKey(message))) {
                     keys.add(each);
                     keys.add(withoutTenant(each, message));
@@ -249,6 +291,24 @@ public final class DeduplicationKeys {
 
     private static String originalKey(String dedupKey, String bodyHash) {
         return Keys.column(dedupKey + "#" + bodyHash);
+    }
+
+    private static String resendKey(@Nullable String repeated, @Nullable String eventKey) {
+        return conflictKey(repeated, ANY_BODY, eventKey);
+    }
+
+    private static List<String> resendKeys(NewMessage message) {
+        return resendKeys(message.dedupKey(), message.bodyHash(), message.eventKey());
+    }
+
+    /** Returns the keys of a message that repeats the discarded holder of its key, or a discarded conflict with it. */
+    static List<String> resendKeys(@Nullable String dedupKey, String bodyHash, @Nullable String eventKey) {
+        return List.of(resendKey(dedupKey, eventKey), resendKey(conflictKey(dedupKey, bodyHash, eventKey), eventKey));
+    }
+
+    private static String resend(Holder discarded) {
+        return "It was sent again after row " + discarded.rowId()
+                + ", which has the same deduplication key, was discarded. Retry it if it is still needed, or else discard it too";
     }
 
     private static String conflictKey(NewMessage message) {

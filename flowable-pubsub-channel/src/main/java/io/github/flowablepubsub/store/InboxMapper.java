@@ -37,7 +37,7 @@ public interface InboxMapper {
      */
     List<Publication> publications(ChannelId channel, String id, String first, String last);
 
-    /** Finds the rows with these message ids that were discarded for lack of a receiver. */
+    /** Finds the rows with these message ids that were discarded for lack of a receiver, or filtered and cleared. */
     List<CleanupMapper.Finished> unreceived(ChannelId channel, @Param("many") Collection<String> messageIds);
 
     /** Appends {@code #discarded-ROW} to the message ids of these rows, so that their messages can be stored again. */
@@ -64,6 +64,8 @@ public interface InboxMapper {
      * before the deduplication window, or was discarded for lack of a receiver.
      *
      * @param original whether the key belongs to the message's content from before an operator's edit
+     * @param abandoned whether a repeat is the way to get the message back: an operator has discarded it, or it was
+     *     filtered and has lost its body.
      */
     record Holder(
             String dedupKey,
@@ -73,7 +75,8 @@ public interface InboxMapper {
             @Nullable String eventKey,
             @Nullable String tenantId,
             Boolean original,
-            Boolean free) {}
+            Boolean free,
+            Boolean abandoned) {}
 
     /**
      * Finds the messages that hold these deduplication keys. The deduplication window is in microseconds, measured by

@@ -64,7 +64,7 @@ public final class MessageUpdates {
         Deduplicated result;
         if (lacksKey(row, message)) {
             release(session, message, row.id(), row.dedupKey());
-            result = keys(session, message.channel(), policy).takeAgain(message);
+            result = keys(session, message.channel(), policy).takeAgain(message, /* parkResends= */ true);
         } else {
             result = Deduplicated.of(holdsKey(row, message) ? message : withKey(message, null));
         }
@@ -102,7 +102,11 @@ public final class MessageUpdates {
         // it was already parked for.
         String wanted = edited.dedupKey();
         boolean keepsKey = wanted != null && wanted.equals(held.original());
+        boolean resent = current != null
+                && DeduplicationKeys.resendKeys(wanted, held.bodyHash(), row.eventKey())
+                        .contains(current);
         boolean accepted = keepsKey
+                || resent
                 || (wanted != null
                         && DeduplicationKeys.conflictKey(wanted, held.bodyHash(), row.eventKey())
                                 .equals(current));
@@ -112,7 +116,7 @@ public final class MessageUpdates {
                         accepted
                                 ? new KeyPolicy(policy.window(), /* ignoreConflicts= */ false, policy.isBroadcast())
                                 : policy)
-                .takeAgain(edited);
+                .takeAgain(edited, resent);
         if (accepted && !result.fresh().isEmpty()) {
             result = Deduplicated.of(withKey(edited, result.fresh().get(0).dedupKey()));
         }

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * have the same publish time. If the content is equal, a nearly equal time is enough, because Pub/Sub's internal
  * publish retries share the id but not the time. A different message with a known id is stored as {@code ID#MICROS}.
  *
- * <p>A row that was discarded for lack of a receiver is ignored, so that a Pub/Sub seek can replay its message. The new
- * row gets the id, and the old row stays as {@code ID#discarded-ROW} until its retention ends.
+ * <p>A row that was discarded for lack of a receiver is ignored, so that a Pub/Sub seek can replay its message. So is a
+ * filtered row without a deduplication key, once its body is cleared. The new row gets the id, and the old row stays as {@code ID#discarded-ROW} until its retention ends.
  */
 final class Redeliveries {
     private static final Logger log = LoggerFactory.getLogger(MessageStore.class);
@@ -67,7 +67,7 @@ final class Redeliveries {
     }
 
     /**
-     * Releases the message ids and deduplication keys of the rows that were discarded for lack of a receiver. Returns
+     * Releases the message ids and deduplication keys of the rows whose messages may be replayed. Returns
      * whether there were any.
      */
     private static boolean releaseUnreceived(InboxSession session, ChannelId channel, Set<String> messageIds) {

@@ -55,10 +55,17 @@
         ${row}.STATE_ = 'DISCARDED' and ${row}.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION') and ${row}.FINISHED_BY_ is null
     </sql>
 
+    <!-- A filtered row that can't be retried any more. -->
+    <sql id="isFilteredAndCleared">
+        ${row}.STATE_ = 'DISCARDED' and ${row}.REASON_ = 'FILTERED' and ${row}.FINISHED_BY_ is null and ${row}.CLEARED_ = 1
+    </sql>
+
     <!-- The "case" keeps the planner from using an index on STATE_, which would read all of a channel's discarded rows. -->
     <select id="unreceived" resultType="io.github.flowablepubsub.store.CleanupMapper$Finished" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
         select ID_, MESSAGE_ID_, DEDUP_KEY_ from <include refid="pubsub.messagesById"><property name="columns" value="*"/></include>
-            and case when <include refid="isUnreceived"><property name="row" value="r"/></include> then 1 else 0 end = 1
+            and case when <include refid="isUnreceived"><property name="row" value="r"/></include> then 1
+                when <include refid="isFilteredAndCleared"><property name="row" value="r"/></include>
+                    and r.DEDUP_KEY_ is null then 1 else 0 end = 1
     </select>
 
     <!-- The condition on MESSAGE_ID_ skips a row that another node has just released. -->
@@ -96,7 +103,10 @@
                     and i.FINISHED_AT_ &lt;= <include refid="pubsub.ago"><property name="micros" value="#{window}"/></include>)
                 or (<include refid="isUnreceived"><property name="row" value="i"/></include>)
                 or (i.STATE_ = 'DISCARDED' and i.MESSAGE_ID_ like 'entered-%')
-                then 1 else 0 end FREE_
+                then 1 else 0 end FREE_,
+            case when i.STATE_ = 'DISCARDED' and i.FINISHED_BY_ is not null then 1
+                when <include refid="isFilteredAndCleared"><property name="row" value="i"/></include> then 1
+                else 0 end ABANDONED_
         from (select r.* from <include refid="pubsub.holdersByKey"><property name="columns" value="*"/></include>) d
         <include refid="pubsub.joinMessage"><property name="on" value="i.CHANNEL_KEY_ = d.CHANNEL_KEY_
             and i.CHANNEL_TENANT_ID_ = d.CHANNEL_TENANT_ID_ and i.MESSAGE_ID_ = d.MESSAGE_ID_"/></include>

@@ -49,8 +49,8 @@ public interface UndoDiscardContract {
         long row = payments.publish("A", "first", "WAITING");
         payments.discard(row);
         String order = payments.startOrder("A");
-        lab().publish("undo-one", payments.body("", "A", "first"));
-        Lab.eventually("the resend is dropped", () -> payments.message(row).duplicates() > 0);
+        lab().server.redeliver("undo-one-sub");
+        Lab.eventually("the redelivery is dropped", () -> payments.message(row).duplicates() > 0);
 
         assertThat(undo(row)).isOne();
 
@@ -135,9 +135,10 @@ public interface UndoDiscardContract {
         assertThat(payments.inbox.diagnose(standIn).orElseThrow().nextStep())
                 .startsWith("Still needed: retry this one");
         retry(payments, standIn);
-        lab().publish("undo-stand-in", payments.body("", "A", "first"));
-        Lab.eventually(
-                "a resend is still dropped", () -> payments.message(discarded).duplicates() > 0);
+        long resend = payments.publish("A", "first", "PARKED");
+        assertThat(payments.inbox.diagnose(resend).orElseThrow().nextStep())
+                .startsWith("Same event, and a copy reached the right instance: discard this one");
+        payments.discard(resend);
         assertThat(payments.bookings(order)).isOne();
     }
 

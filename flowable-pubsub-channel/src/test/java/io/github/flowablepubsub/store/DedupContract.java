@@ -204,8 +204,8 @@ interface DedupContract {
     }
 
     /**
-     * An operator or a filter discards a message deliberately, so a resent copy stays a duplicate. An expired message
-     * only lacked a receiver, so a resent copy is accepted.
+     * A filter discards a message deliberately, so a resent copy stays a duplicate. An operator may have erred, so the
+     * copy is parked. An expired message only lacked a receiver, so a resent copy is accepted.
      */
     @Test
     default void aMessageDiscardedForLackOfAReceiverReleasesItsDeduplicationKey() {
@@ -222,8 +222,11 @@ interface DedupContract {
                 message(channel, "12", "unknown", "b"),
                 message(channel, "13", "filtered", "b"),
                 message(channel, "14", "by hand", "b"));
-        assertThat(stored.fresh()).extracting(NewMessage::messageId).containsExactly("11", "12");
-        assertThat(stored.duplicateIds()).containsExactly("3", "4");
+        assertThat(stored.fresh()).extracting(NewMessage::messageId).containsExactly("11", "12", "14");
+        assertThat(stored.fresh())
+                .extracting(NewMessage::state)
+                .containsExactly(MessageState.OPEN, MessageState.OPEN, MessageState.PARKED);
+        assertThat(stored.duplicateIds()).containsExactly("3");
     }
 
     /** A Pub/Sub seek replays messages with their original ids and publish times. */

@@ -69,7 +69,7 @@ final class PathStatements {
 
     private void deduplicate() {
         List<String> keys = backlog.names(Kind.DONE);
-        var holder = new InboxMapper.Holder(keys.get(0), keys.get(0), null, null, null, null, false, false);
+        var holder = new InboxMapper.Holder(keys.get(0), keys.get(0), null, null, null, null, false, false, false);
         NewMessage message = InboxFixture.keyed(InboxFixture.message(channel, "new", "new"), "new");
         calls.put("keyHolders", () -> inbox.keyHolders(channel, keys, 1));
         calls.put("keyHolders, one", () -> inbox.keyHolders(channel, keys.subList(0, 1), 1));

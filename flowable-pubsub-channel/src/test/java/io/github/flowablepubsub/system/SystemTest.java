@@ -109,6 +109,13 @@ class SystemTest {
     }
 
     @TestFactory
+    Stream<DynamicTest> aBulkRetryKeepsEachKeysSequence_andNoResendVanishes() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 11)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed, () -> playRace(node -> {}, nodes -> new BulkRetryRace(nodes, seed).play())));
+    }
+
+    @TestFactory
     Stream<DynamicTest> anUnreadableOldVersionHoldsUpOnlyItsOwnOrders() {
         return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 5)
                 .mapToObj(seed -> DynamicTest.dynamicTest(
