@@ -425,9 +425,7 @@ class DoubleBookingPageTest extends ConsoleFixture {
 
     @ParameterizedTest
     @CsvSource({
-        "Retry, UNREADABLE, out of order",
         "Retry, NO_MATCH, entered manually",
-        "Retry, NO_CORRELATION_VALUE, out of order",
         "Retry, NO_EVENT_DEFINITION, under another event",
         "Retry, AMBIGUOUS, parked again",
         "Retry, DEAD_LETTERED, nacked",
@@ -443,15 +441,6 @@ class DoubleBookingPageTest extends ConsoleFixture {
         show("/messages", "1 message");
 
         assertThat(dialogOf(action + " all 1")).contains(warning).doesNotContain("onflicting");
-    }
-
-    @Test
-    void aBulkDialogWarnsOfTheOrderOnlyIfASelectedMessageLacksItsKey() throws IOException {
-        change(publish(PAID, "{", MessageState.PARKED), "CORRELATION_KEY_ = 'A-1'");
-
-        show("/messages", "1 message");
-
-        assertThat(dialogOf("Retry all 1")).contains("Unreadable").doesNotContain("out of order");
     }
 
     @Test

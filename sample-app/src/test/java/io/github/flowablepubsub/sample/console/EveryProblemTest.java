@@ -69,7 +69,7 @@ class EveryProblemTest extends ConsoleFixture {
         }
     }
 
-    private static final String RESEND = "A resend with the same deduplication key is dropped.";
+    private static final String RESEND = "The first resend with the same deduplication key is parked.";
     private static final String UNFINISHED = "step “Book” has not finished yet.";
 
     private final List<String> bookings = new CopyOnWriteArrayList<>();
@@ -359,7 +359,7 @@ class EveryProblemTest extends ConsoleFixture {
     }
 
     @Test
-    void theDiscardDialogsSayThatAResendIsDropped() throws IOException {
+    void theDiscardDialogsSayThatAResendIsParked() throws IOException {
         long row = publish("paid", "RESEND", MessageState.WAITING);
         show("/messages?state=WAITING&correlationKey=RESEND", "1 message");
         assertThat(dialogOf("Discard all 1")).contains(RESEND);
@@ -371,8 +371,8 @@ class EveryProblemTest extends ConsoleFixture {
         browser.type(By.name("why"), "by mistake\n");
         browser.textWith("The message was discarded");
 
-        server.publish("paid", body("RESEND", "RESEND", "30"));
-        soon().until(() -> inbox.get(row).orElseThrow().duplicates() == 1);
+        long resent = publish("paid", "RESEND", MessageState.PARKED);
+        assertThat(show("/" + resent, "Timeline")).contains("which was discarded", "Still needed");
 
         begin("shipment", "freed");
         show("/" + enter("shipped", "freed", MessageState.OPEN), "Timeline");

@@ -5,8 +5,8 @@ import { el } from "../components/dom.js";
 import { badge, table } from "../components/elements.js";
 import { ageText } from "../components/filter.js";
 import { errorText } from "../components/loading.js";
-import { NO_UNDO, RESEND_IS_DROPPED } from "../diagnosis/advice.js";
-import { bulkWarnings, mayLackKey } from "../diagnosis/bulk-warnings.js";
+import { NO_UNDO, RESEND_IS_PARKED } from "../diagnosis/advice.js";
+import { bulkWarnings } from "../diagnosis/bulk-warnings.js";
 import { isFailing } from "../diagnosis/messages.js";
 import { reasonLabel, stateLabel } from "../text/labels.js";
 import { query } from "../text/links.js";
@@ -111,8 +111,7 @@ async function confirmAndRun(action, filter, selection, what) {
   const title = el("span", {}, `${name} ${what}?`);
   const copies = action === "retry" && ("copies" in selection ? selection.copies : await loadCopies(ids, filter));
   const kinds = counts.length > 0 ? counts : [{ state: filter.state ?? "", reason: filter.reason }];
-  const someGetKeys = action === "retry" && kinds.some(mayLackKey) && (await anyWithoutKey(ids, filter));
-  const warnings = bulkWarnings(action, kinds, copies, someGetKeys).map((warning) => el("li", {}, warning));
+  const warnings = bulkWarnings(action, kinds, copies).map((warning) => el("li", {}, warning));
   const content = [
     rows.length > 0 && table("Affected messages", ["Count", "Event", "State"], rows),
     copies && askForCopies(copies, ids.length, { title, button, what }),
@@ -120,7 +119,7 @@ async function confirmAndRun(action, filter, selection, what) {
       "p",
       {},
       effect,
-      action === "discard" && ` ${RESEND_IS_DROPPED} ${NO_UNDO}`,
+      action === "discard" && ` ${RESEND_IS_PARKED} ${NO_UNDO}`,
       !complete && " More messages match; repeat this for the others.",
     ),
     warnings.length > 0 && el("ul", { class: "choices", "aria-label": "Warnings" }, warnings),
@@ -138,15 +137,4 @@ async function confirmAndRun(action, filter, selection, what) {
     { why: answer.why, actor: answer.actor, ...filter, channel: filter.channel ?? "*", state },
     { label: `${name} ${what}`, thing: "message", done, note },
   );
-}
-
-/**
- * @param {number[]} ids
- * @param {Filter} filter that they match
- */
-async function anyWithoutKey(ids, filter) {
-  /** @type {InboxSelection} */
-  const keyless = await get("/messages/selection" + query({ ...filter, withoutKey: true }));
-  const selected = new Set(ids);
-  return !keyless.complete || keyless.ids.some((id) => selected.has(id));
 }

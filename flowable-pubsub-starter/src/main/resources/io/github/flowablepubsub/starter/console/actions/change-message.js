@@ -1,5 +1,5 @@
 /** Retry, discard or park one message. */
-import { NO_UNDO, RESEND_IS_DROPPED } from "../diagnosis/advice.js";
+import { NO_UNDO, RESEND_IS_PARKED } from "../diagnosis/advice.js";
 import { keepsKey } from "../diagnosis/messages.js";
 import { discardWarnings, retryWarnings } from "../diagnosis/warnings.js";
 import { messageTitle } from "../text/names.js";
@@ -23,7 +23,7 @@ export function changeMessage(action, message) {
     action === "retry" && showWarnings(retryWarnings(message)),
     text,
     action === "discard" && [
-      keepsKey(message) && ` ${RESEND_IS_DROPPED}`,
+      keepsKey(message) && ` ${RESEND_IS_PARKED}`,
       ` ${NO_UNDO}`,
       showWarnings(discardWarnings(message)),
     ],

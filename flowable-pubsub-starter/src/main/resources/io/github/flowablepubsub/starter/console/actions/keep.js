@@ -3,7 +3,7 @@ import { keyText } from "../api/key-texts.js";
 import { el } from "../components/dom.js";
 import { errorText } from "../components/loading.js";
 import { showShortBody } from "../components/message-body.js";
-import { NO_UNDO, RESEND_IS_DROPPED } from "../diagnosis/advice.js";
+import { NO_UNDO, RESEND_IS_PARKED } from "../diagnosis/advice.js";
 import { isUnfinished } from "../diagnosis/messages.js";
 import { rowLink } from "../text/links.js";
 import { change, mainButton, report } from "./dialog.js";
@@ -51,7 +51,7 @@ function keep(kept, others) {
       { class: "copies" },
       [kept, ...undelivered].map((row) => el("div", {}, fate(row), showShortBody(row))),
     ),
-    el("p", {}, `${RESEND_IS_DROPPED} ${NO_UNDO}`),
+    el("p", {}, `${RESEND_IS_PARKED} ${NO_UNDO}`),
     el(
       "label",
       { class: "check" },

@@ -10,7 +10,7 @@ export const MIGRATE =
 export const FIX_NULL_KEY = "Follow “Null keys at run time” in the manual.";
 
 export const NO_UNDO = "The console can't undo a discard.";
-export const RESEND_IS_DROPPED = "A resend with the same deduplication key is dropped.";
+export const RESEND_IS_PARKED = "The first resend with the same deduplication key is parked.";
 
 /** @type {Record<string, "edit" | "retry" | "discard">} */
 const WHEN_PARKED = {

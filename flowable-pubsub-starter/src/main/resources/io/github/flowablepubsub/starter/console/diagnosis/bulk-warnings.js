@@ -3,7 +3,6 @@ import { reasonLabel } from "../text/labels.js";
 import { bold, count, phrase } from "../text/phrases.js";
 import { MIGRATE } from "./advice.js";
 
-const REORDERED = "Messages that were stored without a key can be delivered out of order.";
 const UNSEEN_RESEND = "Without a deduplication key, an event is processed twice if a resend is still in Pub/Sub.";
 
 /** @type {Record<"retry" | "discard", Record<string, string>>} */
@@ -34,10 +33,9 @@ const BY_REASON = {
  * @param {"retry" | "discard"} action
  * @param {{ state: string, reason?: string }[]} kinds of the affected messages
  * @param {Copies | false} [copies] of a retry
- * @param {boolean} [someGetKeys] whether a retry may give a message the correlation key that it lacks
  * @returns {Phrase[]}
  */
-export function bulkWarnings(action, kinds, copies, someGetKeys) {
+export function bulkWarnings(action, kinds, copies) {
   const texts = BY_REASON[action];
   // An open message with the reason IN_WORK is simply being delivered.
   const reasons = new Set(
@@ -46,15 +44,7 @@ export function bulkWarnings(action, kinds, copies, someGetKeys) {
   const warnings = [...reasons]
     .filter((reason) => Object.hasOwn(texts, reason))
     .map((reason) => [bold(`${reasonLabel(reason)}: `), texts[reason]]);
-  return [...(copies ? unseenCopies(copies) : []), ...warnings, ...(someGetKeys ? [REORDERED] : [])];
-}
-
-/**
- * Whether a message can lack its correlation key for a reason that a retry may overcome.
- * @param {{ reason?: string }} message
- */
-export function mayLackKey({ reason = "" }) {
-  return ["UNREADABLE", "NO_CORRELATION_VALUE", "FILTERED"].includes(reason);
+  return [...(copies ? unseenCopies(copies) : []), ...warnings];
 }
 
 /**

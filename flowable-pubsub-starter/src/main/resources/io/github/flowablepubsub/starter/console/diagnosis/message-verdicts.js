@@ -5,7 +5,7 @@
 import { rowLink } from "../text/links.js";
 import { channelName, nameOf, placeOf } from "../text/names.js";
 import { count, phrase, sentence, time } from "../text/phrases.js";
-import { MIGRATE, otherLink, RESEND_IS_DROPPED } from "./advice.js";
+import { MIGRATE, otherLink, RESEND_IS_PARKED } from "./advice.js";
 import { answers, countMessages, isFailing, isQueued, keepsKey, missOf, repeatsDelivered } from "./messages.js";
 import { lastEnded } from "./order.js";
 
@@ -216,7 +216,7 @@ export function discardedMessage({ discards, order }) {
   // The channel's policy frees the key of a message that has found no receiver.
   const advice =
     message.by && keepsKey(message)
-      ? phrase`${RESEND_IS_DROPPED} If the discard was a mistake, follow “Undo a discard” in the manual.
+      ? phrase`${RESEND_IS_PARKED} If the discard was a mistake, follow “Undo a discard” in the manual.
           Otherwise ask the publisher for a new message.`
       : "Check why it was discarded. Then ask its publisher to send it again.";
   return {
