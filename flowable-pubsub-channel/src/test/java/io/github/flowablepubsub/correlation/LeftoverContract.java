@@ -131,7 +131,8 @@ abstract class LeftoverContract {
         runtime.deleteProcessInstance(first, "cancelled");
         String next = lab.startOrder(name, name);
         leftover(second);
-        publish("paid", "DONE");
+        // With an equal body, this would be a copy of the leftover.
+        lab.inbox.messageInState(lab.publish(name, body("paid").replace("}", ", \"month\": 2}")), "DONE");
 
         operator.retry(seen(second), "anna");
         lab.inbox.messageInState(second.messageId(), "WAITING");
