@@ -3,6 +3,8 @@ package io.github.flowablepubsub.correlation;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
 import io.github.flowablepubsub.definitions.StoredCases;
+import io.github.flowablepubsub.modelcheck.CmmnModels;
+import io.github.flowablepubsub.modelcheck.Receiver;
 import io.github.flowablepubsub.store.Triggered;
 import java.util.List;
 import java.util.function.Consumer;
@@ -66,6 +68,19 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
     String definitionId(String planItemInstanceId) {
         PlanItemInstanceEntity item = planItemInstance(planItemInstanceId);
         return item == null ? null : item.getCaseDefinitionId();
+    }
+
+    @Nullable
+    Receiver receiver(EventSubscription subscription) {
+        if (subscription.getSubScopeId() == null) {
+            return StoredCases.model(subscription.getScopeDefinitionId())
+                    .map(CmmnModels::start)
+                    .orElse(null);
+        }
+        PlanItemInstanceEntity item = planItemInstance(subscription.getSubScopeId());
+        return item != null && item.getPlanItemDefinition() instanceof GenericEventListener listener
+                ? CmmnModels.receiver(listener)
+                : null;
     }
 
     static String definitionKey(String caseDefinitionId) {

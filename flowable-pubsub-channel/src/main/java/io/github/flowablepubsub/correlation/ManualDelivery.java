@@ -22,6 +22,7 @@ public final class ManualDelivery {
 
     private final Receivers receivers;
     private final ReceiverSearch search;
+    private final Misfits misfits;
     private final AppConsumers appConsumers;
     private final MessageReader reader;
     private final EventDefinitions definitions;
@@ -30,12 +31,14 @@ public final class ManualDelivery {
     ManualDelivery(
             Receivers receivers,
             ReceiverSearch search,
+            Misfits misfits,
             AppConsumers appConsumers,
             MessageReader reader,
             EventDefinitions definitions,
             Tracing tracing) {
         this.receivers = receivers;
         this.search = search;
+        this.misfits = misfits;
         this.appConsumers = appConsumers;
         this.reader = reader;
         this.definitions = definitions;
@@ -62,6 +65,11 @@ public final class ManualDelivery {
             throw new NotReceivingException(receiver + " is suspended; activate it, then deliver the message");
         } else if (receivers.hasUnsentRequest(to)) {
             throw new NotReceivingException(receiver + " has not sent its request yet; retry its send job first");
+        }
+        Outcome.Undelivered misfit = misfits.unknownField(new Fanout.Target(route, to), channel.config(), null);
+        if (misfit != null) {
+            throw new NotReceivingException(
+                    misfit.error().whole() + ". Otherwise add the field to the event, and map it");
         }
         boolean unused = tracing.correlate(channel.id(), channel.config().subscriptions(), message, () -> {
             route.deliver(to);

@@ -55,15 +55,19 @@ public final class ReceiverQueries {
                 .describe(session, message, found, channel.config().hasLookup());
     }
 
-    /** Returns why a parsed message could not be delivered now; null if it could, or if only a look-up can tell. */
-    public @Nullable Undelivered rejection(RegisteredChannel channel, ReadResult reading) {
+    /**
+     * Returns why a parsed message could not be delivered now; null if it could, or if only a look-up can tell.
+     *
+     * @param wait the wait for which an operator enters the message; null if there is none
+     */
+    public @Nullable Undelivered rejection(RegisteredChannel channel, ReadResult reading, @Nullable EnteredFor wait) {
         if (!(reading instanceof ReadResult.Events events)) {
-            return search.peek(channel, reading).rejection();
+            return search.peek(channel, reading, wait).rejection();
         } else if (channel.config().hasLookup()) {
             return null;
         }
         try {
-            return checks.inPreview(channel, search.peek(channel, reading));
+            return checks.inPreview(channel, search.peek(channel, reading, wait), wait);
         } catch (RuntimeException e) {
             String problem = explain(e, channel, events.events());
             return Outcome.undelivered(Reason.UNREADABLE, ErrorText.of(problem));

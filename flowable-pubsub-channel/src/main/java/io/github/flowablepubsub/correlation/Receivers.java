@@ -8,6 +8,8 @@ import io.github.flowablepubsub.definitions.StoredCases;
 import io.github.flowablepubsub.definitions.StoredProcesses;
 import io.github.flowablepubsub.definitions.UnreadableDefinitions;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.modelcheck.BpmnModels;
+import io.github.flowablepubsub.modelcheck.Receiver;
 import io.github.flowablepubsub.pipeline.MessageKeys;
 import io.github.flowablepubsub.store.EngineMapper;
 import io.github.flowablepubsub.store.InboxSession;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.flowable.bpmn.model.BoundaryEvent;
 import org.flowable.bpmn.model.FlowElement;
+import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.bpmn.model.StartEvent;
 import org.flowable.common.engine.api.FlowableIllegalStateException;
@@ -269,6 +272,30 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         return StoredProcesses.process(definition)
                 .map(process -> process.getFlowElement(subscription.getActivityId(), true))
                 .orElse(null);
+    }
+
+    /**
+     * Returns the element that a trigger would run, as the model check sees it; null if the receiver has just ended, or
+     * its model can't be read.
+     */
+    @Nullable
+    Receiver receiver(EventSubscription subscription) {
+        if (isCase(subscription)) {
+            return cases().receiver(subscription);
+        } else if (subscription.getExecutionId() == null) {
+            return receiver(subscription.getProcessDefinitionId(), subscription.getActivityId());
+        }
+        ExecutionEntity waiting = findExecution(subscription.getExecutionId());
+        return waiting == null ? null : receiver(waiting.getProcessDefinitionId(), waiting.getActivityId());
+    }
+
+    private static @Nullable Receiver receiver(String definition, @Nullable String activity) {
+        FlowElement element = StoredProcesses.process(definition)
+                .map(process -> Strings.isNullOrEmpty(activity)
+                        ? process.getInitialFlowElement()
+                        : process.getFlowElement(activity, true))
+                .orElse(null);
+        return element instanceof FlowNode node ? BpmnModels.receiver(node) : null;
     }
 
     private @Nullable String businessKey(EventSubscription waiting, String instanceId) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.impl.consumer.CorrelationKey;
+import org.flowable.eventregistry.model.EventModel;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +24,17 @@ final class RegistryRoute extends Route {
      */
     static final int MAX_PARAMETERS = 10;
 
+    /** The definition of the event when the search began; null if it is not deployed. */
+    final @Nullable EventModel model;
+
     private final UniqueStarts uniqueStarts;
 
     private boolean forRunningInstance;
     private boolean uniqueStartWithoutKey;
 
-    RegistryRoute(Receivers receivers, EventInstance event, Set<String> parameters) {
+    RegistryRoute(Receivers receivers, EventInstance event, Set<String> parameters, @Nullable EventModel model) {
         super(receivers, event, parameters);
+        this.model = model;
         this.uniqueStarts = new UniqueStarts(receivers);
     }
 

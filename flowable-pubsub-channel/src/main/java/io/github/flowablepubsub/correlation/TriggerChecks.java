@@ -46,24 +46,30 @@ final class TriggerChecks {
             return Outcome.undelivered(
                     Reason.SUBSCRIPTION_GONE, ErrorText.ofDetails("It was entered for one wait, and answers no other"));
         }
-        return rejection(found, channel.config(), message.row());
+        return rejection(found, channel.config(), message.row(), wait);
     }
 
     /** Like {@link #beforeDelivery}, for a message that would arrive now. */
     @Nullable
-    Undelivered inPreview(RegisteredChannel channel, Found found) {
-        return rejection(found, channel.config(), null);
+    Undelivered inPreview(RegisteredChannel channel, Found found, @Nullable EnteredFor wait) {
+        return rejection(found, channel.config(), null, wait);
     }
 
-    private @Nullable Undelivered rejection(Found found, ChannelConfig channel, @Nullable InboxRow row) {
+    private @Nullable Undelivered rejection(
+            Found found, ChannelConfig channel, @Nullable InboxRow row, @Nullable EnteredFor wait) {
         for (Check check : checks) {
             for (Target target : found.targets()) {
                 Undelivered objection = check.of(target, channel, row);
-                if (objection != null) {
+                if (objection != null && !isOverruled(objection, target, wait)) {
                     return objection;
                 }
             }
         }
         return found.rejection(); // a rejected search has no targets
+    }
+
+    /** An operator who enters a message for a wait has decided whose message it is. */
+    private static boolean isOverruled(Undelivered objection, Target target, @Nullable EnteredFor wait) {
+        return objection.reason() == Reason.MISSING_CORRELATION && wait != null && wait.is(target.to());
     }
 }

@@ -79,8 +79,13 @@ public final class Decision {
                         ? waitForReceiver(outcome, facts, policy)
                         : waitOrExpire(outcome, reason, facts, policy);
             case SUSPENDED -> waitForReceiver(outcome, facts, policy);
-            case AMBIGUOUS, LEFTOVER, SUBSCRIPTION_GONE, UNREADABLE, NO_CORRELATION_VALUE ->
-                RowChange.parked(reason, outcome.error());
+            case AMBIGUOUS,
+                    LEFTOVER,
+                    SUBSCRIPTION_GONE,
+                    UNREADABLE,
+                    NO_CORRELATION_VALUE,
+                    UNKNOWN_FIELD,
+                    MISSING_CORRELATION -> RowChange.parked(reason, outcome.error());
             case PROCESS_FAILED ->
                 outcome.permanent()
                         ? RowChange.parked(

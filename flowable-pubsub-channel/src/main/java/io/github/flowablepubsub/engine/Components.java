@@ -135,7 +135,7 @@ final class Components {
         delivery = new DeliveryContext(
                 transactions,
                 channels,
-                new Correlator(engine, registry, reader, definitions, settings.tracing),
+                new Correlator(engine, registry, reader, definitions, settings.tracing, settings.ignoredFindings),
                 new CompositeFailureClassifier(settings.failureClassifier),
                 new RunningDeliveries(settings.stuckAfter, settings.deliveryTimeout),
                 new DeliveryReporter(events));

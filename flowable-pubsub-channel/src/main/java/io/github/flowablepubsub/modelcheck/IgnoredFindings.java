@@ -49,7 +49,10 @@ public final class IgnoredFindings {
     }
 
     public boolean contains(ModelFinding finding) {
-        return entries.contains(finding.code() + ":" + finding.element())
-                || entries.contains(finding.code() + ":" + finding.definitionKey() + "/" + finding.element());
+        return contains(finding.code(), finding.definitionKey(), finding.element());
+    }
+
+    public boolean contains(Code code, String definitionKey, String element) {
+        return entries.contains(code + ":" + element) || entries.contains(code + ":" + definitionKey + "/" + element);
     }
 }

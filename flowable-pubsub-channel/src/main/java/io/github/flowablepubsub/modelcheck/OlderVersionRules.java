@@ -69,12 +69,10 @@ public final class OlderVersionRules {
                 .problem(
                         Severity.HINT,
                         Code.UNKNOWN_FIELD,
-                        // Append the field, or a model-check.ignore entry for this hint would also hide the element's
-                        // errors.
-                        receiver.id() + "." + field,
+                        receiver.idOf(field),
                         "An older version of " + model.name() + " has running instances and reads field " + field
                                 + ", which event " + event.key() + " does not have.",
-                        "If one of them still receives the event here, its variable is set to null.",
+                        "If one of them still receives the event here, the message is parked. If you ignore this hint, its variable is set to null instead.",
                         "Keep the field in "
                                 + event.origin().file()
                                 + " and map it until those instances have ended; see docs/model-check.md#rename-a-field."

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.modelcheck;
 
+import io.github.flowablepubsub.Internal;
 import java.util.List;
 import java.util.Map;
 
@@ -11,7 +12,8 @@ import java.util.Map;
  * @param correlation the correlation values as written, by parameter name
  * @param outParameters the event fields that it copies to variables
  */
-record Receiver(
+@Internal
+public record Receiver(
         String id,
         Role role,
         String name,
@@ -19,7 +21,7 @@ record Receiver(
         Map<String, String> correlation,
         List<String> outParameters) {
 
-    enum Role {
+    public enum Role {
         /** A running instance waits here. */
         WAITS,
         /**
@@ -59,8 +61,16 @@ record Receiver(
         }
     }
 
+    /**
+     * Returns the name under which a finding about one field is ignored. The element's id alone would also hide the
+     * findings about its other fields.
+     */
+    public String idOf(String field) {
+        return id + "." + field;
+    }
+
     /** Returns whether any of the element's correlation values is an expression. */
-    boolean readsVariables() {
+    public boolean readsVariables() {
         return correlation.values().stream().anyMatch(Expressions::isExpression);
     }
 

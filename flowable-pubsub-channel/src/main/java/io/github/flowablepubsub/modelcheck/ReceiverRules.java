@@ -114,7 +114,7 @@ record ReceiverRules(Deployed deployed, Model model) {
                                 ? " without a correlation parameter, although the event has "
                                 : " by constants alone, although the event also has ")
                         + String.join(", ", unused) + ".",
-                "It takes any order's message.",
+                "It takes any order's message. Until you fix or ignore this, its messages are parked.",
                 "Add <flowable:" + (receiver.role() == Role.AWAITS_REPLY ? "triggerEvent" : "event")
                         + "CorrelationParameter name=\"" + parameter + "\" value=\"${" + parameter + "}\"/>."));
     }
@@ -250,7 +250,7 @@ record ReceiverRules(Deployed deployed, Model model) {
                         Code.UNKNOWN_FIELD,
                         receiver,
                         "An out parameter reads field " + field + ", which event " + event.key() + " does not have.",
-                        "The variable is set to null.",
+                        "Its messages are parked. If you ignore this, the variable is set to null.",
                         didYouMean(Expressions.bare(field), event.fields()) + "Correct its source, or add the field to "
                                 + event.origin().file() + ".")
                 .untilEventHas(field, event.fields()));

@@ -102,10 +102,17 @@ final class PolicySituations {
             c.in("DONE", c.publish("once", c.order));
             return c.publish("once", c.order);
         });
-        situations.put("an instance waits for the event, whatever its correlation", c -> {
+        situations.put("an instance waits without correlation, and that finding is ignored", c -> {
             lab.startOrder("collector", "any");
             return c.publish("each", c.order);
         });
+        situations.put(
+                "an instance waits without correlation",
+                c -> publishTo(
+                        c, Models.catchEvent("wait", c.channel).replaceFirst("<flowable:eventCorrelation[^>]*>", "")));
+        situations.put(
+                "an instance waits, and reads a field that the event lacks",
+                c -> publishTo(c, Models.catchEvent("wait").replace("orderCompleted", c.channel)));
         situations.put("one instance waits, the message is delivered twice", c -> {
             c.instance();
             String id = c.in("DONE", c.completed());
@@ -113,6 +120,14 @@ final class PolicySituations {
             lab.server.redeliver(c.channel + "-sub");
             return id;
         });
+    }
+
+    /** Starts an instance with the given wait, and publishes the event that is named like the channel. */
+    private String publishTo(PolicyLab.Case c, String wait) {
+        lab.node.deployEvents(Map.of(c.channel + ".event", Models.event(c.channel)));
+        lab.node.deployProcess(Models.chain("p-" + c.channel, wait, Models.userTask("afterwards")));
+        c.instance("p-" + c.channel);
+        return c.publish(c.channel, c.order);
     }
 
     private void inputs() {

@@ -68,12 +68,7 @@ class ClaimCheckTest {
                         ", \"claimCheckDelegateExpression\": \"${largeOrders}\"")));
         lab.node.deployProcess(Models.process(
                 "large",
-                Models.catchEvent("wait")
-                        .replace("orderCompleted", "large")
-                        .replace(
-                                "</extensionElements>",
-                                "<flowable:eventOutParameter source=\"items\" target=\"items\"/>"
-                                        + "</extensionElements>"),
+                Models.catchEvent("wait").replace("orderCompleted", "large").replace("completedItems", "items"),
                 ""));
         return lab;
     }

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.TestFactory;
  * {@link OutcomeInvariant}, {@link OrderInvariant}, {@link ProgressInvariant}, {@link IdleInvariant} and the
  * {@link Outbox}. A seed determines the steps but not the threads' timing, so reproducing a race may take several runs.
  * Every fifteenth seed also runs an {@link OrderStream}, as many a {@link TimeoutRace}, a {@link BranchRace}, a
- * {@link SignalRace}, a {@link CancellationRace}, {@link ReusedKeys}, an {@link UnreadableOldVersion} and a {@link LateEventRace}, every
- * fourth seed a scenario with plain BPMN messages ({@link MessageModel}), and every sixth seed one with a look-up
- * ({@link LookupModel}).
+ * {@link SignalRace}, a {@link CancellationRace}, {@link ReusedKeys}, a {@link RenamedField}, an
+ * {@link UnreadableOldVersion} and a {@link LateEventRace}, every fourth seed a scenario with plain BPMN messages
+ * ({@link MessageModel}), and every sixth seed one with a look-up ({@link LookupModel}).
  *
  * <ul>
  *   <li>{@code -Dsystem.seed=S}: the first seed
@@ -113,6 +113,13 @@ class SystemTest {
         return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 11)
                 .mapToObj(seed -> DynamicTest.dynamicTest(
                         "seed " + seed, () -> playRace(node -> {}, nodes -> new BulkRetryRace(nodes, seed).play())));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> noOrderBooksNullIfItsFieldIsRenamedWhileItWaits() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 9)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed, () -> playRace(node -> {}, nodes -> new RenamedField(nodes, seed).play())));
     }
 
     @TestFactory

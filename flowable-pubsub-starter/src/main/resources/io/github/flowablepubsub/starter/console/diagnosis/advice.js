@@ -17,6 +17,7 @@ const WHEN_PARKED = {
   UNREADABLE: "edit",
   NO_CORRELATION_VALUE: "edit",
   NO_EVENT_DEFINITION: "retry",
+  UNKNOWN_FIELD: "retry",
   SUSPENDED: "retry",
   PROCESS_FAILED: "retry",
   INFRASTRUCTURE_FAILED: "retry",

@@ -9,6 +9,9 @@ const UNSEEN_RESEND = "Without a deduplication key, an event is processed twice 
 const BY_REASON = {
   retry: {
     AMBIGUOUS: "A message is parked again if several receivers still wait for it.",
+    UNKNOWN_FIELD:
+      "If the messages have another name for the field, map it first. Otherwise its variable becomes null.",
+    MISSING_CORRELATION: "A message is parked again if a wait without a correlation parameter would still get it.",
     NO_MATCH: "If one was entered manually before it arrived, it may be processed twice.",
     NO_EVENT_DEFINITION:
       "First discard messages whose copy under another event has reached, or can still reach, their instance.",

@@ -11,6 +11,8 @@ const REASONS = {
   AMBIGUOUS: "Several receivers",
   UNREADABLE: "Unreadable",
   NO_EVENT_DEFINITION: "Event not deployed",
+  UNKNOWN_FIELD: "Unknown field",
+  MISSING_CORRELATION: "Wait without a key",
   NO_CORRELATION_VALUE: "No key",
   DUPLICATE_CONFLICT: "Conflicting duplicate",
   DEAD_LETTERED: "Dead letter of Pub/Sub",
