@@ -434,7 +434,8 @@ public interface EnterContract {
         assertThat(draft.attributes()).isEqualTo(Map.of("source", "<phone>"));
         assertThatThrownBy(() -> draft(wait, Map.of("lines", "[1] x"))).hasMessageContaining("lines must be JSON");
         assertThatThrownBy(() -> draft(wait, Map.of("id", "1"))).hasMessageContaining("has no field id");
-        assertThat(enter(draft(wait, Map.of("cents", "1,50")))).asString().contains("Refused", "cents");
+        assertThatThrownBy(() -> draft(wait, Map.of("cents", "1,50"))).hasMessageContaining("cents must be a whole");
+        assertThat(enter(draft(wait, Map.of("paid", "maybe")))).asString().contains("Refused", "paid");
         delivered(enter(draft));
     }
 
