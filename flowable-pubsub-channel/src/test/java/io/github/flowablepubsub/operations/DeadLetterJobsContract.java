@@ -100,7 +100,7 @@ abstract class DeadLetterJobsContract {
     }
 
     @Test
-    void aParkedMessageHasADeadLetterJobThatShowsEverythingButTheBody() {
+    void aParkedMessageHasADeadLetterJobThatShowsEverythingButTheBodyAndAttributes() {
         String message = lab().publish(
                         "no-buffer",
                         ByteString.copyFromUtf8(Models.completion("Ä-1", BODY_VALUE)),
@@ -116,8 +116,8 @@ abstract class DeadLetterJobsContract {
         assertThat(job.getTenantId()).isEmpty();
         assertThat(job.getRetries()).isZero();
         assertThat(jobs().management().getDeadLetterJobExceptionStacktrace(job.getId()))
-                .contains("no-buffer", message, "Ä-1", "NO_MATCH", "origin", "Warehouse", "time to live")
-                .doesNotContain(String.valueOf(BODY_VALUE));
+                .contains("no-buffer", message, "Ä-1", "NO_MATCH", "time to live")
+                .doesNotContain(String.valueOf(BODY_VALUE), "Warehouse");
     }
 
     @Test
