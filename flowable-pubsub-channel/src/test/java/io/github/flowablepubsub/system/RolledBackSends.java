@@ -54,6 +54,9 @@ final class RolledBackSends {
         cluster.pubSub.loseConfirmations(topic, () -> publishes.incrementAndGet() % 10 == 0);
 
         for (int i = 0; i < ORDERS; i++) {
+            int started = i;
+            // Flowable takes two connections for each failed job, so many at once would exhaust a node's pool.
+            Cluster.await("the earlier orders to send").until(() -> started - tasks("sent") < 4);
             String order = dice.newKey();
             if (dice.oneOf(List.of(true, false))) {
                 FAILING.add(order);
@@ -81,8 +84,13 @@ final class RolledBackSends {
     private String deploy(RepositoryService repository, String topic) {
         String out = topic + "Out";
         cluster.node(0).deployEvents(Map.of(EVENT + ".event", Models.event(EVENT)));
-        cluster.deploy(
-                Map.of(out, Models.outbound(out, "{}").replace("\"topic\": \"" + out, "\"topic\": \"" + topic)), 0);
+        // The application's store hook needs a name for each message.
+        String channel =
+                """
+                {"key": "%s", "channelType": "outbound", "type": "pubsub", "topic": "%s", "attributes": {"%s": "sent"}}
+                """
+                        .formatted(out, topic, Message.NAME);
+        cluster.deploy(Map.of(out, channel), 0);
         String sender = Models.chain(
                 "resending",
                 Models.sendTask("byJob", EVENT, out, ""),
