@@ -21,8 +21,12 @@ final class RepeatedMembers {
                 return Optional.empty();
             } catch (JsonParseException repeated) {
                 String pointer = parser.getParsingContext().pathAsPointer().toString();
+                String path = pointer.substring(1)
+                        .replace('/', '.')
+                        .replace("~1", "/")
+                        .replace("~0", "~");
                 return Optional.of("has \""
-                        + Texts.printable(pointer.substring(1).replace('/', '.'))
+                        + Texts.printable(path)
                         + "\" twice, again at line " + parser.currentLocation().getLineNr()
                         + ", so the first one has no effect. Merge the two into one");
             }

@@ -43,6 +43,13 @@ class RepeatedMembersTest extends SharedShop {
     }
 
     @Test
+    void aMemberWithASlashIsNamedAsItIsWritten() {
+        String event = Snippets.event("paid").replace("]}", "], \"//\": \"a comment\", \"//\": \"another\"}");
+
+        assertThatThrownBy(() -> shop.deploy(event)).hasMessageContaining("has \"//\" twice");
+    }
+
+    @Test
     void anEventWithAMemberTwiceIsRefused_butEachFieldHasItsOwnName() {
         assertThatThrownBy(() -> shop.deploy(TWO_PAYLOADS))
                 .hasMessageContaining("Event file shop.event has \"payload\" twice");
