@@ -92,7 +92,8 @@ interface DeliveryTimesContract {
                 .deployProcess(Models.chain(
                         "parcels", StepsContract.repeated(wait, true, 2), StepsContract.BOOK, StepsContract.REST));
         InboxTable.Row first = lab().complete("completions", "parcels", "WAITING");
-        InboxTable.Row last = lab().complete("completions", "parcels", "WAITING");
+        InboxTable.Row last =
+                lab().inbox.messageInState(lab().publish("completions", Models.completion("parcels", 8)), "WAITING");
         var inbox = lab().node.pubsub.inbox();
         Lab.eventually(
                 "parked",

@@ -34,7 +34,8 @@ class SharedSubscriptionTest {
 
     private static final int FEW = 6;
     private static final int MANY = 10 * FEW;
-    private static final String UNORDERED = "{\"order\": \"none\"}";
+    private static final String QUEUE = "{\"parking\": {\"onLeftover\": \"deliver\"}}";
+    private static final String UNORDERED_QUEUE = "{\"order\": \"none\", \"parking\": {\"onLeftover\": \"deliver\"}}";
 
     private static final String ANY_ORDER =
             Models.catchEvent("wait").replaceFirst("<flowable:eventCorrelationParameter [^>]*>", "");
@@ -59,7 +60,7 @@ class SharedSubscriptionTest {
 
     @Test
     void instancesWithoutCorrelationConsumeEarlyMessagesAtLinearCost() {
-        channel("orders", "{}", "");
+        channel("orders", QUEUE, "");
         node.deployProcess(Models.chain("order", ANY_ORDER));
 
         assertLinear(i -> "order-" + i, this::startOneAfterAnother);
@@ -67,7 +68,7 @@ class SharedSubscriptionTest {
 
     @Test
     void instancesOfOneKeyConsumeUnorderedEarlyMessagesAtLinearCost() {
-        channel("orders", UNORDERED, "");
+        channel("orders", UNORDERED_QUEUE, "");
         node.deployProcess(Models.chain("order", Models.catchEvent("wait")));
 
         assertLinear(i -> "4711", this::startOneAfterAnother);
@@ -79,7 +80,7 @@ class SharedSubscriptionTest {
                 """
                 , "correlation": {"messageName": "%s", "processDefinitionKey": "order", "variable": "auftragId"}
                 """;
-        channel("orders", UNORDERED, correlation.formatted(Models.MESSAGE));
+        channel("orders", UNORDERED_QUEUE, correlation.formatted(Models.MESSAGE));
         node.deployProcess(Models.withMessage("order", Models.chainOf(Models.catchMessage("wait"))));
 
         assertLinear(i -> "4711", this::startOneAfterAnother);
@@ -87,7 +88,7 @@ class SharedSubscriptionTest {
 
     @Test
     void aLoopingInstanceConsumesEarlyMessagesAtLinearCost() {
-        channel("orders", "{}", "");
+        channel("orders", QUEUE, "");
         node.deployProcess(Models.definitions(
                 "order",
                 "<startEvent id=\"start\"/>" + ANY_ORDER + Models.flow("start", "wait") + Models.flow("wait", "wait")));
