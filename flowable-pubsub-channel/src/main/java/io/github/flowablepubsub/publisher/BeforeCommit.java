@@ -1,9 +1,11 @@
 package io.github.flowablepubsub.publisher;
 
 import io.github.flowablepubsub.guard.NestedCommand;
+import io.github.flowablepubsub.store.MissingTransactions;
 import io.github.flowablepubsub.support.CloseListener;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.flowable.common.engine.impl.cfg.TransactionContext;
 import org.flowable.common.engine.impl.cfg.TransactionState;
 import org.flowable.common.engine.impl.cfg.standalone.StandaloneMybatisTransactionContext;
@@ -18,9 +20,10 @@ final class BeforeCommit implements CloseListener {
 
     private static final String ATTRIBUTE = BeforeCommit.class.getName();
 
-    /** The class through which Spring calls the callbacks of a transaction that is ending. */
-    private static final String SPRINGS_CALLBACKS =
-            "org.springframework.transaction.support.TransactionSynchronizationUtils";
+    /** The classes through which Spring ends a transaction, and calls its callbacks. */
+    private static final Set<String> SPRINGS_COMPLETION = Set.of(
+            "org.springframework.transaction.support.AbstractPlatformTransactionManager",
+            "org.springframework.transaction.support.TransactionSynchronizationUtils");
 
     private final TransactionContext transaction;
     private final List<Runnable> sends = new ArrayList<>();
@@ -47,7 +50,7 @@ final class BeforeCommit implements CloseListener {
 
     @Override
     public void afterSessionsFlush(CommandContext command) {
-        if (!leaveToTransactionManager()) {
+        if (MissingTransactions.commitsAtItsEnd(command) || !leaveToTransactionManager()) {
             publish();
         }
     }
@@ -57,7 +60,7 @@ final class BeforeCommit implements CloseListener {
      * Returns false if no transaction manager would call a further callback.
      */
     private boolean leaveToTransactionManager() {
-        if (transaction instanceof StandaloneMybatisTransactionContext || isInSpringsCallback()) {
+        if (transaction instanceof StandaloneMybatisTransactionContext || isSpringCompleting()) {
             return false;
         }
         try {
@@ -69,12 +72,13 @@ final class BeforeCommit implements CloseListener {
     }
 
     /**
-     * Returns whether the command runs in a callback, such as a {@code @TransactionalEventListener}. Spring accepts a
-     * new callback there, but never calls it, and has no API that reveals this state.
+     * Returns whether the command runs while Spring ends a transaction, as in a {@code @TransactionalEventListener} or
+     * in an entity listener during JPA's last flush. Spring accepts a new callback there, but never calls it, and has no
+     * API that reveals this state.
      */
-    private static boolean isInSpringsCallback() {
+    private static boolean isSpringCompleting() {
         return StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(SPRINGS_CALLBACKS)));
+                .walk(frames -> frames.anyMatch(frame -> SPRINGS_COMPLETION.contains(frame.getClassName())));
     }
 
     private void publish() {

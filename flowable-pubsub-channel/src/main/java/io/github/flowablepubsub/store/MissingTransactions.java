@@ -31,11 +31,18 @@ public final class MissingTransactions implements EngineLifecycleListener {
 
     private static final Logger log = LoggerFactory.getLogger(InboxTransactions.class);
 
+    private static final String COMMITS_AT_ITS_END = MissingTransactions.class.getName();
+
     private final AbstractEngineConfiguration processEngine;
     private volatile boolean needed;
 
     public MissingTransactions(AbstractEngineConfiguration processEngine) {
         this.processEngine = processEngine;
+    }
+
+    /** Returns whether the command commits by itself, whatever becomes of a Spring transaction around it. */
+    public static boolean commitsAtItsEnd(CommandContext command) {
+        return command.getAttribute(COMMITS_AT_ITS_END) != null;
     }
 
     /** Covers the engines that are built so far and share the process engine's sessions, such as the case engine. */
@@ -101,6 +108,7 @@ public final class MissingTransactions implements EngineLifecycleListener {
         }
         if (missing) {
             OwnTransaction.beginWithin(command, connection);
+            command.addAttribute(COMMITS_AT_ITS_END, true);
         }
         return missing && spring && !synchronizes ? UnsynchronizedCommand.open(command, connection) : flowables;
     }

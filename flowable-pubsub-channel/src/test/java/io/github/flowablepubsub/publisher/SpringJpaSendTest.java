@@ -1,0 +1,194 @@
+package io.github.flowablepubsub.publisher;
+
+import static io.github.flowablepubsub.lab.Lab.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.testdb.Database;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import jakarta.persistence.PostPersist;
+import jakarta.persistence.Transient;
+import java.util.Map;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.apache.ibatis.datasource.unpooled.UnpooledDataSource;
+import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
+import org.flowable.engine.ProcessEngine;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.eventregistry.spring.SpringEventRegistryEngineConfiguration;
+import org.flowable.eventregistry.spring.configurator.SpringEventRegistryConfigurator;
+import org.flowable.spring.SpringProcessEngineConfiguration;
+import org.hibernate.cfg.Configuration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * A process that commits has published its events, however a JPA app calls Flowable. It is not in the starter, where
+ * Hibernate would switch on JPA for all other tests.
+ */
+@Tag("extended")
+class SpringJpaSendTest {
+
+    @Entity(name = "Purchase")
+    public static class Purchase {
+        @Id
+        public long id;
+
+        @Transient
+        Runnable whenStored;
+
+        @PostPersist
+        void stored() {
+            whenStored.run();
+        }
+    }
+
+    private final PubSubServer server = PubSubServer.start();
+    private final Database primary = TestDatabase.POSTGRES.create();
+    private final HikariDataSource pool = pool(primary.source());
+    private final GenericApplicationContext beans = new GenericApplicationContext();
+    private final EntityManagerFactory jpa = entities(pool);
+    private final JpaTransactionManager manager = new JpaTransactionManager(jpa);
+    private final TransactionTemplate transaction = new TransactionTemplate(manager);
+    private ProcessEngine engine;
+
+    @AfterEach
+    void stop() {
+        engine.close();
+        beans.close();
+        jpa.close();
+        pool.close();
+        server.close();
+    }
+
+    /** JPA flushes within the commit, when Spring has already called its before-commit callbacks. */
+    @Test
+    void aSynchronousSendFromAnEntityListenerIsPublished() {
+        startEngine(configuration -> configuration.setDataSource(pool));
+
+        transaction.executeWithoutResult(any -> persist(() -> start("atOnce")));
+
+        assertThat(instances("atOnce")).isOne();
+        assertThat(server.published("placed")).hasSize(1);
+    }
+
+    @Test
+    void anEntityListenerInAJobMayCallFlowableOnASecondDataSource() {
+        DataSource second = TestDatabase.POSTGRES.create().source();
+        startEngine(configuration -> configuration.setDataSource(second));
+
+        start("storing");
+
+        eventually(
+                "both processes to end",
+                () -> engine.getRuntimeService().createProcessInstanceQuery().count() == 0);
+        assertThat(server.published("placed")).hasSize(1);
+        assertThat(instances("byJob")).isOne();
+        assertThat(primary.count("Purchase", "1 = 1")).isOne();
+    }
+
+    /** Such an engine commits with each command, before the app's transaction. */
+    @Test
+    void anEngineWithItsOwnPoolPublishesBeforeItsOwnCommit() {
+        var own = (UnpooledDataSource) TestDatabase.POSTGRES.create().source();
+        startEngine(configuration -> configuration
+                .setJdbcDriver(own.getDriver())
+                .setJdbcUrl(own.getUrl())
+                .setJdbcUsername(own.getUsername())
+                .setJdbcPassword(own.getPassword()));
+
+        transaction.executeWithoutResult(app -> {
+            start("atOnce");
+            app.setRollbackOnly();
+        });
+        assertThat(instances("atOnce")).isOne();
+        assertThat(server.published("placed")).hasSize(1);
+
+        server.deleteTopic("placed");
+        assertThatThrownBy(() -> start("atOnce")).hasMessageContaining("Channel placed can't publish");
+        assertThat(instances("atOnce")).isOne();
+    }
+
+    private void startEngine(Consumer<SpringProcessEngineConfiguration> database) {
+        manager.setDataSource(pool);
+        manager.setJpaDialect(new HibernateJpaDialect());
+        beans.registerBean("store", JavaDelegate.class, () -> execution -> persist(() -> start("byJob")));
+        beans.refresh();
+        server.createTopic("placed");
+
+        var configuration = new SpringProcessEngineConfiguration();
+        database.accept(configuration);
+        configuration.setApplicationContext(beans);
+        configuration.setTransactionManager(manager);
+        configuration.setDatabaseSchemaUpdate("true");
+        configuration.setIdGenerator(new StrongUuidGenerator());
+        configuration.setEngineName("spring-jpa-sends");
+        configuration.setAsyncExecutorActivate(true);
+        var events = new SpringEventRegistryEngineConfiguration();
+        events.setApplicationContext(beans);
+        configuration.setEventRegistryConfigurator(
+                new SpringEventRegistryConfigurator().setEventEngineConfiguration(events));
+        configuration.addConfigurator(new PubSubEngineConfigurator(Node.settings(server.endpoint())));
+        engine = configuration.buildProcessEngine();
+        configuration.start();
+
+        events.getEventRepositoryService()
+                .createDeployment()
+                .addChannelDefinition("placed.channel", Models.outbound("placed", "{}"))
+                .addEventDefinition("placed.event", Models.event("placed"))
+                .deploy();
+        String synchronously = "<flowable:sendSynchronously>true</flowable:sendSynchronously>";
+        String store = "<serviceTask id=\"store\" flowable:async=\"true\" flowable:delegateExpression=\"${store}\"/>";
+        engine.getRepositoryService()
+                .createDeployment()
+                .addString(
+                        "atOnce.bpmn", Models.chain("atOnce", Models.sendTask("s", "placed", "placed", synchronously)))
+                .addString("byJob.bpmn", Models.chain("byJob", Models.sendTask("s", "placed", "placed", "")))
+                .addString("storing.bpmn", Models.chain("storing", store))
+                .deploy();
+    }
+
+    private void persist(Runnable whenStored) {
+        Purchase purchase = new Purchase();
+        purchase.whenStored = whenStored;
+        SharedEntityManagerCreator.createSharedEntityManager(jpa).persist(purchase);
+    }
+
+    private void start(String process) {
+        engine.getRuntimeService().startProcessInstanceByKey(process, Map.of("auftragId", "A-1"));
+    }
+
+    private long instances(String process) {
+        return engine.getHistoryService()
+                .createHistoricProcessInstanceQuery()
+                .processDefinitionKey(process)
+                .count();
+    }
+
+    private static HikariDataSource pool(DataSource connections) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setDataSource(connections);
+        return pool;
+    }
+
+    private static EntityManagerFactory entities(DataSource source) {
+        Configuration hibernate =
+                new Configuration().addAnnotatedClass(Purchase.class).setProperty("hibernate.hbm2ddl.auto", "create");
+        hibernate.getProperties().put("hibernate.connection.datasource", source);
+        return hibernate.buildSessionFactory();
+    }
+}
