@@ -67,8 +67,13 @@ public final class Rekeying {
      */
     Result apply(InboxSession session, RegisteredChannel channel, InboxRow row, Incoming message, boolean write) {
         Result result = updateKeys(session, channel, row, message, write);
-        if (!row.searchesCopies() || !(result instanceof Unchanged unchanged) || unchanged.unknown() != null) {
-            return result; // a row that has moved is checked in its new lane
+        // A row that has moved is checked in its new lane. Copies that return to lanes of their own are checked here
+        // too, oldest first, because there each would find the other pending.
+        boolean checked = result instanceof Moved moved
+                ? UnreadLane.hasReturned(row, moved.lane())
+                : result instanceof Unchanged unchanged && unchanged.unknown() == null;
+        if (!row.searchesCopies() || !checked) {
+            return result;
         }
         return unless(copyRule(session, channel, row.id()).conflict(updates.predecessors(channel.id())), result);
     }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * the message is parked as a conflict, and the operator decides.
  *
  * <p>A pending copy counts like a delivered one, because nothing else would stop it. The exception is a reopened copy
- * in the same lane: the lane's lock makes the second of the two find the first.
+ * in the same lane: the lane's lock makes the second of the two find the first. So is a reopened copy in the
+ * unread lane, which is checked again after it has left that lane.
  *
  * @param events the message's event key, and the keys of other events that can trigger the same waiting activity
  */

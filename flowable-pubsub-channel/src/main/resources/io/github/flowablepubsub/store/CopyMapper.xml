@@ -28,7 +28,7 @@
     <!--
         No index has the hash, because every insert would pay for it. The messages without a correlation key can be most
         of the table, so only the nearest are compared. concat() and "+ 0" leave the index on the correlation key as the
-        only one to use.
+        only one to use. ' unread' is the order key of UnreadLane.
     -->
     <select id="twin" resultType="long" flushCache="true">
         select ID_ from (
@@ -48,7 +48,8 @@
                 </if>)
             <if test="onlyRivals">
                 and (<include refid="delivered"/> or <include refid="pending"/>
-                    and not (<include refid="sameChannel"/> and ORDER_KEY_ = #{message.orderKey} and <include refid="searchesCopies"/>))
+                    and not (<include refid="sameChannel"/> and ORDER_KEY_ in (#{message.orderKey}, ' unread')
+                        and <include refid="searchesCopies"/>))
             </if>
             <if test="onlyNew">and (ID_ + 0 > #{message.id} or RECHECK_ is not null)</if>
         order by case STATE_ when 'DONE' then 0 when 'PARKED' then 2 when 'DISCARDED' then 3 else 1 end, ID_ + 0

@@ -18,6 +18,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.operations.Diagnosis;
 import io.github.flowablepubsub.operations.InboxBulk;
 import io.github.flowablepubsub.operations.RepairResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -151,10 +152,8 @@ public abstract class CopyRuleContract {
         assertConflict(shop, second, first, DONE);
     }
 
-    @Test
-    void copiesWithoutACorrelationKeyStartOneInstance() {
-        Shop shop = new Shop(app(), NO_KEY);
-        String dead = shop.deployDeadLetterChannel();
+    /** Lets each message start an instance, and have no correlation key. */
+    private static void deployStartEvent(Shop shop) {
         shop.deploy("start.event", "{\"key\": \"" + shop.name + "\", \"payload\": []}");
         String start =
                 """
@@ -162,6 +161,30 @@ public abstract class CopyRuleContract {
                 <userTask id="ship"/><sequenceFlow sourceRef="start" targetRef="ship"/>
                 """;
         shop.deployProcess(start.formatted(shop.name));
+    }
+
+    @Test
+    void ofTwoParkedCopiesWithoutACorrelationKeyTheOlderStartsAnInstance() {
+        Shop shop = new Shop(app(), NO_KEY);
+        String dead = shop.deployDeadLetterChannel();
+        deployStartEvent(shop);
+        List<Long> originals = new ArrayList<>();
+        for (int order = 0; order < 20; order++) {
+            originals.add(shop.publish(dead, payment("A" + order, "P", ""), Map.of(), PARKED));
+            shop.publish(dead, payment("A" + order, "P", ""), Map.of(), PARKED);
+        }
+
+        assertThat(retryByFilter(dead)).isEmpty();
+
+        shop.settle();
+        assertThat(shop.messages(dead, DONE)).extracting(InboxMessage::id).isEqualTo(originals);
+    }
+
+    @Test
+    void copiesWithoutACorrelationKeyStartOneInstance() {
+        Shop shop = new Shop(app(), NO_KEY);
+        String dead = shop.deployDeadLetterChannel();
+        deployStartEvent(shop);
         long delivered = shop.publish(payment("A", "P-1", ""), DONE);
         long copy = shop.publish(dead, payment("A", "P-1", ""), Map.of(), PARKED);
         long other = shop.publish(dead, payment("B", "P-2", ""), Map.of(), PARKED);
