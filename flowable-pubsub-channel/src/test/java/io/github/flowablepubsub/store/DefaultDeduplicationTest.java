@@ -176,12 +176,14 @@ class DefaultDeduplicationTest {
         Row repeat = conflict(publish("30 at night", SENT));
 
         LAB.node.pubsub.inbox().discard(seen(repeat), "operator", "the same payment");
+        Row resend = conflict(publish("30 at night", SENT)); // the first resend after a discard is parked once more
+        LAB.node.pubsub.inbox().discard(seen(resend), "operator", "the same payment");
         publish("30 at night", SENT);
 
         assertThat(bookings()).containsExactly("30 at noon");
         assertThat(LAB.inbox.rows("CHANNEL_KEY_ = '" + name + "'"))
                 .extracting(Row::state)
-                .containsExactlyInAnyOrder("DONE", "DISCARDED");
+                .containsExactlyInAnyOrder("DONE", "DISCARDED", "DISCARDED");
     }
 
     @Test

@@ -107,6 +107,11 @@ final class PathStatements {
         calls.put("openRow", () -> inbox.openRow(channel, Kind.BUSY.lane(), backlog.id(Kind.BUSY)));
         calls.put("oldestHeldBack", () -> inbox.oldestHeldBack(backlog.lane(Kind.HELD), Backlog.EVENT));
         calls.put("oldestHeldBack, none", () -> inbox.oldestHeldBack(backlog.lane(Kind.DUE), Backlog.EVENT));
+        var unread = new InboxMapper.Unread(channel, false);
+        calls.put("isUnread", () -> inbox.isUnread(unread, backlog.id(Kind.DUE)));
+        calls.put("hasUnreadDueAt", () -> inbox.hasUnreadDueAt(unread, NOON));
+        calls.put("moveUnread", () -> inbox.moveUnread(unread, backlog.ids(Kind.DUE), "new"));
+        calls.put("moveBack", () -> inbox.moveBack(backlog.id(Kind.DUE), "new", "own"));
     }
 
     private void deliver() {

@@ -125,6 +125,7 @@ abstract class StatisticsContract {
                 .filter(method -> Modifier.isAbstract(method.getModifiers()))
                 .map(Method::getName)
                 .filter(name -> postgres || !name.equals("lockLaneAndOldestOpen"))
+                .filter(name -> !name.equals("unread")) // lists all reopened rows, once for each retry by SQL
                 .toList();
 
         assertThat(statements).as("add the missing ones to PathStatements").isSubsetOf(names);

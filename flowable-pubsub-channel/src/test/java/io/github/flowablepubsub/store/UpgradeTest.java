@@ -21,6 +21,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("extended")
 class UpgradeTest {
 
+    private static final String QUEUE = "{\"parking\": {\"onLeftover\": \"deliver\"}}";
+
     private static final String INSERT =
             """
             insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_,
@@ -58,7 +60,7 @@ class UpgradeTest {
             server.createSubscription("c-sub", "replies");
             try (Node node = Node.start(database, Node.settings(server.endpoint()))
                     .deployEvents(Map.of(
-                            "e.event", Models.EVENT, "c.channel", Models.channel("c", "c-sub", "{}", Lab.FIXED, "")))
+                            "e.event", Models.EVENT, "c.channel", Models.channel("c", "c-sub", QUEUE, Lab.FIXED, "")))
                     .deployProcess(Models.PROCESS)) {
                 assertThat(version(database)).containsExactly("4");
                 assertThat(database.strings("select count(*) from FLW_PUBSUB_INBOX where NEXT_ATTEMPT_ is null"))
