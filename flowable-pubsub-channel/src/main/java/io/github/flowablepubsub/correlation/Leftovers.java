@@ -10,6 +10,7 @@ import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.LeftoverMapper.Neighbour;
+import io.github.flowablepubsub.store.Recheck;
 import io.github.flowablepubsub.store.RowChange.WaitTimes;
 import io.github.flowablepubsub.store.Triggered;
 import io.github.flowablepubsub.support.Texts;
@@ -78,7 +79,9 @@ final class Leftovers implements TriggerChecks.Check {
         } else if (first != null) {
             began = Comparators.min(began, first.deliveredAt()); // the engine's clock may be set or skewed
         }
-        return buffered.since().isBefore(began)
+        // A message may begin to wait anew at any time. Only an operator's retry of a leftover makes it a new one.
+        OffsetDateTime since = row.recheck() == Recheck.NEW_COPIES ? buffered.since() : row.receivedAt();
+        return since.isBefore(began)
                 ? earlierUse(rows, began, channel, root, waiting)
                         .map(earlier -> leftover(row, to, earlier))
                         .orElse(null)

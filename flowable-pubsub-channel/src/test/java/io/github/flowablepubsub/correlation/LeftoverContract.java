@@ -188,6 +188,27 @@ abstract class LeftoverContract {
     }
 
     @Test
+    void aLeftoverIsParkedEvenIfItBeganToWaitAnewAfterTheNewInstanceBegan() {
+        lab.channel(name, "{}", BY_TYPE);
+        lab.node.deployProcess(Models.chain(name, Models.userTask("check"), Models.catchEvent("wait", "paid"), BOOK));
+        String first = lab.startOrder(name, name);
+        completeTask(first);
+        publish("paid", "DONE");
+        Row second = publish("paid", "WAITING");
+        Row heldBack = publish("paid", "WAITING");
+        String next = lab.startOrder(name, name);
+        operator.discard(seen(second), "anna", "It paid the old plan twice");
+        eventually(
+                "its own attempt",
+                () -> rows("STATE_ = 'WAITING' and REASON_ = 'NO_MATCH'").size() == 1);
+
+        completeTask(next);
+
+        leftover(heldBack);
+        assertThat(booked).containsExactly(first);
+    }
+
+    @Test
     void aHeldBackLeftoverIsParkedAlthoughItsFirstCheckTimesOut() {
         deployPlan("{}");
         String first = paidPlan();
@@ -416,7 +437,7 @@ abstract class LeftoverContract {
     }
 
     private static boolean isCheck(String sql) {
-        return sql.contains("'LEFTOVER'");
+        return sql.contains("n.REASON_ = 'LEFTOVER'");
     }
 
     /** Deploys a process that books one payment, and ends. */
