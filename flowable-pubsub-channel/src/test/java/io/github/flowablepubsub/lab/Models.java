@@ -77,13 +77,25 @@ public final class Models {
         return "{\"auftragId\": \"%s\", \"completedItems\": %s}".formatted(auftragId, positions);
     }
 
-    /** Returns a channel file. {@code more} holds further properties, each preceded by a comma. */
+    /**
+     * Returns a channel file. {@code more} holds further properties, each preceded by a comma. They may replace the policy
+     * and the key detection.
+     */
     public static String channel(String key, String subscription, String policy, String keyDetection, String more) {
         return """
-                {"key": "%s", "channelType": "inbound", "type": "pubsub", "subscription": "%s", "policy": %s,
-                 "channelEventKeyDetection": %s %s}
+                {"key": "%s", "channelType": "inbound", "type": "pubsub", "subscription": "%s"%s
+                 %s %s}
                 """
-                .formatted(key, subscription, policy, keyDetection, more);
+                .formatted(
+                        key,
+                        subscription,
+                        member("policy", policy, more),
+                        member("channelEventKeyDetection", keyDetection, more),
+                        more);
+    }
+
+    private static String member(String name, String value, String replacements) {
+        return replacements.contains('"' + name + '"') ? "" : ", \"" + name + "\": " + value;
     }
 
     /**

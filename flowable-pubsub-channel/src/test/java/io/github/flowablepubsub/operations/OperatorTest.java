@@ -190,13 +190,15 @@ class OperatorTest {
     }
 
     @Test
-    void aCopyOfAMessageThatAnOperatorDiscardedIsStillADuplicate() {
+    void aCopyOfAMessageThatAnOperatorDiscardedIsParkedOnce() {
         ByteString body = ByteString.copyFromUtf8(Models.completion("g", 1));
         InboxTable.Row first = lab.inbox.messageInState(lab.publish("once", body, Map.of("event", "7")), "PARKED");
         assertThat(act("discard", first.id())).isInstanceOf(Done.class);
+        InboxTable.Row resend = lab.inbox.messageInState(lab.publish("once", body, Map.of("event", "7")), "PARKED");
         lab.publish("once", body, Map.of("event", "7"));
-        Lab.eventually("counted", () -> row(first.id()).duplicates() == 1);
-        assertThat(lab.inbox.rows("CHANNEL_KEY_ = 'once'")).hasSize(1);
+        Lab.eventually("counted", () -> row(resend.id()).duplicates() == 1);
+        assertThat(resend.reason()).isEqualTo("DUPLICATE_CONFLICT");
+        assertThat(lab.inbox.rows("CHANNEL_KEY_ = 'once'")).hasSize(2);
     }
 
     @Test
