@@ -59,7 +59,12 @@ final class ReusedKeys {
         // The surplus payments turn out to be meant for each customer's third instance.
         customers.forEach(this::start);
         Cluster.await("the leftovers to be retried").until(() -> {
-            operator.retryAll(parked.withReason(Reason.LEFTOVER), "operator");
+            // Each key has a later payment, so a retry by filter leaves the leftovers out as possible copies.
+            InboxFilter leftovers = parked.withReason(Reason.LEFTOVER);
+            List<Long> leftOut = operator.retryAll(leftovers, "operator").leftOut();
+            if (!leftOut.isEmpty()) {
+                operator.retrySelected(leftovers, leftOut, null, "operator", "separate payments");
+            }
             return cluster.database.rows("PARKED") == 0;
         });
         awaitRows("STATE_ = 'DONE'", 3 * CUSTOMERS);
@@ -106,7 +111,8 @@ final class ReusedKeys {
     }
 
     private void publish(String channel, String key) {
+        String name = dice.newMessageName();
         cluster.server.publish(
-                channel, "{\"auftragId\": \"" + key + "\"}", Map.of(Message.NAME, dice.newMessageName()));
+                channel, "{\"auftragId\": \"" + key + "\", \"text\": \"" + name + "\"}", Map.of(Message.NAME, name));
     }
 }
