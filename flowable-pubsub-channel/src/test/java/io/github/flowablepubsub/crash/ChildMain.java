@@ -57,7 +57,7 @@ public final class ChildMain {
     }
 
     private static void onCall(Hang hang, InterceptedDataSource.Call call) {
-        boolean correlated = call.isCommitOf("flw_pubsub_inbox", "set state_ = ", ", attempts_ = ?");
+        boolean correlated = call.isCommitOf("flw_pubsub_inbox", ", state_ = ", ", attempts_ = ?");
         boolean stored = call.isCommitOf("insert into flw_pubsub_inbox");
         if ((hang == Hang.IN_PROCESS && !call.done() && call.isStatement("insert into ledger"))
                 || (hang == Hang.BEFORE_COMMIT && correlated && !call.done())

@@ -91,7 +91,7 @@ class StalledNodeTest {
         AtomicBoolean stalled = new AtomicBoolean();
         CrashNode slow = setting.node("slow", CrashNode.Role.FULL, call -> {
                     if (call.done()
-                            && call.isCommitOf("flw_pubsub_inbox set state_")
+                            && call.isCommitOf("flw_pubsub_inbox", ", state_ = ", ", attempts_ = ?")
                             && Thread.currentThread().equals(failed.get())) {
                         stalled.set(true);
                         Uninterruptibles.awaitUninterruptibly(stall);

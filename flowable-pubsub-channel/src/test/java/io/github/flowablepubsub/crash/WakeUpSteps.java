@@ -62,6 +62,6 @@ final class WakeUpSteps {
             boolean locked = call.transaction().stream().anyMatch(sql -> sql.contains("flw_pubsub_lane"));
             return locked ? LOOK_UP : LOOK_AGAIN;
         }
-        return call.isCommitOf("flw_pubsub_inbox", "set state_ = ", ", attempts_ = ?") ? COMMIT : null;
+        return call.isCommitOf("flw_pubsub_inbox", ", state_ = ", ", attempts_ = ?") ? COMMIT : null;
     }
 }

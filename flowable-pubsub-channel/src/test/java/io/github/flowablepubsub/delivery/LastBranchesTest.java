@@ -160,7 +160,7 @@ class LastBranchesTest {
         String a = lab.publish("event", Bpmn.body("a", "a", ""));
         Lab.eventually("the first branch to end", () -> barrier.arrivals() == 1);
         tokenQuery.close();
-        String c = lab.publish(OPERATOR, Bpmn.body("c", "other", ""));
+        String c = lab.publish(OPERATOR, Bpmn.body("c", "other", instance));
         var operator = CompletableFuture.supplyAsync(() -> deliverOnSecondNode(c, "c"));
         Lab.eventually("the second branch to end", () -> barrier.arrivals() == 2 || tokenQuery.isReached());
 
@@ -278,7 +278,8 @@ class LastBranchesTest {
     private void assertGoesOn(String process, String firstChannel, Supplier<String> secondMessage, int steps) {
         String instance = lab.startOrder(process, "4711");
         barrier.close();
-        String a = lab.publish(firstChannel, Bpmn.body("a", "a", ""));
+        // With an earlier message's body, an operator's delivery would be refused as a copy.
+        String a = lab.publish(firstChannel, Bpmn.body("a", "a", instance));
         var operator = CompletableFuture.runAsync(
                 firstChannel.equals(OPERATOR)
                         ? () -> assertThat(deliverOnSecondNode(a, "a")).isInstanceOf(RepairResult.Done.class)
