@@ -7,7 +7,6 @@ import static io.github.flowablepubsub.lab.Models.userTask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.flowablepubsub.lab.CaseLab;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Sends without a job: they are published only if their transaction is about to commit. */
 @Tag("spring-boot")
@@ -65,13 +63,13 @@ class SynchronousSendTest {
     }
 
     /** Returns the ids of the tasks whose events have reached the topic. */
-    private static List<String> published(PubSubServer server, String topic) {
+    static List<String> published(PubSubServer server, String topic) {
         return server.published(topic).stream()
                 .map(message -> message.getData().toStringUtf8().replaceAll(".*\"text\":\"(\\w+)\".*", "$1"))
                 .toList();
     }
 
-    private static List<String> published(String topic) {
+    static List<String> published(String topic) {
         return published(LAB.server, topic);
     }
 
@@ -197,41 +195,5 @@ class SynchronousSendTest {
         LAB.node.send("direct", new EventInstanceImpl("direct", List.of()));
 
         assertThat(published("direct")).hasSize(1);
-    }
-
-    @Test
-    @EnabledIf("io.github.flowablepubsub.correlation.CaseTest#isThere")
-    void aCaseThatIsRolledBackPublishesNothing() {
-        try (CaseLab lab = new CaseLab(Map.of())) {
-            lab.server.createTopic("cases");
-            lab.node.deployEvents(
-                    Map.of("c.channel", Models.outbound("cases", "{}"), "c.event", Models.event("cases")));
-            lab.deployCase(
-                    """
-                    <definitions xmlns="http://www.omg.org/spec/CMMN/20151109/MODEL"
-                        xmlns:flowable="http://flowable.org/cmmn" targetNamespace="test">
-                      <case id="sends"><casePlanModel id="plan">
-                        <planItem id="i-send" definitionRef="send"/>
-                        <planItem id="i-book" definitionRef="book"><entryCriterion sentryRef="sent"/></planItem>
-                        <sentry id="sent">
-                          <planItemOnPart sourceRef="i-send"><standardEvent>complete</standardEvent></planItemOnPart>
-                        </sentry>
-                        <task id="send" flowable:type="send-event"><extensionElements>
-                          <flowable:eventType>cases</flowable:eventType>
-                          <flowable:channelKey>cases</flowable:channelKey>
-                          <flowable:eventInParameter source="send" target="text"/>
-                        </extensionElements></task>
-                        <task id="book" flowable:type="java" flowable:expression="${auftragId.substring(3)}"/>
-                      </casePlanModel></case>
-                    </definitions>
-                    """);
-
-            assertThatThrownBy(() -> lab.startCase("sends", "A"))
-                    .hasRootCauseInstanceOf(StringIndexOutOfBoundsException.class);
-            assertThat(published(lab.server, "cases")).isEmpty();
-
-            lab.startCase("sends", "A-100");
-            assertThat(published(lab.server, "cases")).containsExactly("send");
-        }
     }
 }
