@@ -65,7 +65,11 @@ class RefusedReleaseTest {
 
     @BeforeEach
     void startOldNode() throws IOException {
-        oldNode = release(ORDER);
+        // Otherwise the faulty start events that some releases leave behind would park each order.
+        oldNode = release(
+                ORDER,
+                TestApp.App.class,
+                "--flowable.pubsub.model-check.ignore=UNKNOWN_FIELD:order/start.gone,UNKNOWN_FIELD:audit/start");
     }
 
     @AfterEach

@@ -71,7 +71,8 @@ class ModelPicturesTest {
     void aSendTaskIsMarkedAsAJob_unlessItSendsSynchronously() throws IOException {
         String model = Files.readString(DOCS.resolve("recipes/request-and-reply/request.bpmn"));
         String synchronous = model.replaceFirst(
-                "<extensionElements>", "$0<flowable:sendSynchronously>true</flowable:sendSynchronously>");
+                "send-event\">\\s*<extensionElements>",
+                "$0<flowable:sendSynchronously>true</flowable:sendSynchronously>");
 
         assertThat(ModelPicture.of(model).asynchronous()).containsExactly("sendRequest");
         assertThat(ModelPicture.of(synchronous).asynchronous()).isEmpty();
