@@ -294,7 +294,10 @@ class IncidentTest extends ConsoleFixture {
         By amount = By.cssSelector("dialog fieldset label:last-child input");
         browser.type(amount, "1.200,50");
         press("Preview");
-        browser.textWith("can't be read.*amount");
+        browser.textWith("amountInCents must be a whole number without separators");
+        assertThat(texts("dialog button:enabled:not([type=button])"))
+                .as("buttons that submit")
+                .isEmpty();
         assertThat(texts("dialog .main:disabled")).hasSize(1);
 
         browser.type(amount, Keys.chord(Keys.CONTROL, "a") + "120050");

@@ -37,7 +37,7 @@ export async function fill(target, response, render) {
  * @param {() => unknown} retry
  */
 export function showFailure(why, retry) {
-  const again = el("button", { click: retry }, "Try again");
+  const again = el("button", { type: "button", click: retry }, "Try again");
   return el("div", { class: "failure", role: "alert" }, el("p", { class: "trouble" }, why), again);
 }
 
