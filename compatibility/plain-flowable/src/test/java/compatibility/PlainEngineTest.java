@@ -8,6 +8,7 @@ import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.RuntimeService;
@@ -23,6 +24,7 @@ class PlainEngineTest {
             pubSub.createSubscription("orders-sub", "orders");
             var configuration = new StandaloneInMemProcessEngineConfiguration();
             configuration.addConfigurator(new PubSubEngineConfigurator(new PubSubSettings()
+                    .setModelCheckIgnore(List.of("START_TAKES_MESSAGES:invoice/start"))
                     .setConnection(PubSubConnection.toEmulator(PubSubServer.PROJECT, pubSub.endpoint()))));
             ProcessEngine engine = configuration.buildProcessEngine();
             try {
