@@ -508,7 +508,7 @@ class OperatorTasksTest extends ConsoleFixture {
         sees("Retry all 2");
         isAccessible("filtered-messages");
         press("Retry all 2");
-        sees("sent again is processed twice");
+        sees("Each is retried with a new time to live");
         confirm("renamed");
         sees("2 messages were retried");
         soon().until(() ->
