@@ -6,6 +6,7 @@ import io.github.flowablepubsub.correlation.InstanceLocks;
 import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.correlation.PendingMessage;
 import io.github.flowablepubsub.events.Tracing;
+import io.github.flowablepubsub.modelcheck.IgnoredFindings;
 import io.github.flowablepubsub.pipeline.EventDefinitions;
 import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.store.Triggered;
@@ -27,7 +28,8 @@ final class Nothing extends Correlator {
                 new MessageReader(
                         definitions, new DelegateExpressions(node.eventRegistry()), (channel, revision) -> ""),
                 definitions,
-                Tracing.NONE);
+                Tracing.NONE,
+                IgnoredFindings.NONE);
     }
 
     @Override

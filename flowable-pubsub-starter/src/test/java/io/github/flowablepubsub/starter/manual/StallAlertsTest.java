@@ -219,6 +219,16 @@ class StallAlertsTest {
                 app.start("1");
                 receive("", "paid", "{'auftragId': '1'}");
             }
+            case UNKNOWN_FIELD -> {
+                app.order(WAIT.replace(
+                        "</extensionElements>",
+                        "<flowable:eventOutParameter source='gone' target='gone'/></extensionElements>"));
+                receive("", "paid", "{'auftragId': '1'}");
+            }
+            case MISSING_CORRELATION -> {
+                app.order(WAIT.replaceFirst("<flowable:eventCorrelationParameter [^>]*>", ""));
+                receive("", "paid", "{'auftragId': '1'}");
+            }
             case UNREADABLE -> receive("", "paid", "{");
             case NO_CORRELATION_VALUE -> receive("", "paid", "{}");
             case DUPLICATE_CONFLICT ->
