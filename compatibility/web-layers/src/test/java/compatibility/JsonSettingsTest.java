@@ -1,5 +1,6 @@
 package compatibility;
 
+import static compatibility.Shop.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.lang.management.ManagementFactory;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -22,16 +22,7 @@ import org.flowable.engine.RuntimeService;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
-import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Import;
-import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.SerializationUtils;
 
 /**
@@ -70,26 +61,11 @@ class JsonSettingsTest {
             "--management.endpoints.jackson.isolated-object-mapper=false",
             "--management.endpoints.jackson2.isolated-object-mapper=false");
 
-    private static final String JERSEY_CONFIG = "org.glassfish.jersey.server.ResourceConfig";
     private static final String UNREADABLE = "Größe \"XL\" 📦";
     private static final PubSubServer pubSub = PubSubServer.start();
     private static final HttpClient http = HttpClient.newHttpClient();
     private static final ObjectMapper json = new ObjectMapper();
     private static Set<String> withDefaults;
-
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
-    @Import(Stock.class)
-    static class Shop {}
-
-    /** Is written by the app's mapper, and so shows that the settings apply. */
-    @Endpoint(id = "stock")
-    public static class Stock {
-        @ReadOperation
-        public Map<String, Long> read() {
-            return Map.of("desks", 2L);
-        }
-    }
 
     @BeforeAll
     static void storeMessages() throws Exception {
@@ -208,32 +184,10 @@ class JsonSettingsTest {
     }
 
     private static ConfigurableApplicationContext start(Stream<String> settings) {
-        Stream<String> common = Stream.of(
-                "--server.address=127.0.0.1",
-                "--server.port=0",
-                "--spring.datasource.url=jdbc:h2:mem:shop;DB_CLOSE_DELAY=-1;OPTIMIZE_REUSE_RESULTS=FALSE",
-                "--management.endpoints.web.exposure.include=health,stock,pubsubinbox",
-                "--management.endpoint.health.show-details=always",
-                "--flowable.pubsub.admin.require-login=false",
-                "--flowable.pubsub.admin.show-payload=true",
-                "--flowable.pubsub.project-id=" + PubSubServer.PROJECT,
-                "--flowable.pubsub.emulator-host=" + pubSub.endpoint());
-        SpringApplicationBuilder app = new SpringApplicationBuilder(Shop.class);
-        // Spring Boot gives Jersey the app's mapper only if the app has such a bean.
-        if (ClassUtils.isPresent(JERSEY_CONFIG, null)) {
-            Class<?> config = ClassUtils.resolveClassName(JERSEY_CONFIG, null);
-            app.initializers((GenericApplicationContext beans) ->
-                    beans.registerBeanDefinition("jersey", new RootBeanDefinition(config)));
-        }
-        return app.run(Stream.concat(common, settings).toArray(String[]::new));
+        return Shop.start(pubSub, settings);
     }
 
     private static HttpResponse<String> get(ConfigurableApplicationContext app, String path) throws Exception {
         return http.send(request(app, path).build(), HttpResponse.BodyHandlers.ofString());
-    }
-
-    private static HttpRequest.Builder request(ConfigurableApplicationContext app, String path) {
-        String port = app.getEnvironment().getProperty("local.server.port");
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/actuator/" + path));
     }
 }
