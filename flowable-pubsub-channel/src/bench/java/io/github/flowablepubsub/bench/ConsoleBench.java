@@ -122,7 +122,7 @@ final class ConsoleBench {
     private void measurePeriodicCheck(Node node) throws SQLException {
         EventPublisher events = new EventPublisher(List.of(), Measures.NONE);
         InstanceMonitor monitor = new InstanceMonitor(node.transactions(), node.channels(), events, List::of, Set::of);
-        Bench.quiet("io.github.flowablepubsub.instances", Level.ERROR);
+        Bench.quiet("io.github.flowablepubsub.monitoring", Level.ERROR);
         measure("periodic check", () -> {
             EnumSet.complementOf(EnumSet.of(Kind.STRANDED_INSTANCES)).forEach(check -> runCheck(monitor, check));
             return monitor.status().jobBacklog().late();
