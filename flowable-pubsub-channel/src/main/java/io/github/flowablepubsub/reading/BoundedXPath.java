@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.reading;
 
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -8,9 +9,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.xml.namespace.QName;
+import javax.xml.xpath.XPath;
+import javax.xml.xpath.XPathExpression;
 import javax.xml.xpath.XPathExpressionException;
 import javax.xml.xpath.XPathFactory;
 import javax.xml.xpath.XPathNodes;
@@ -30,21 +35,38 @@ final class BoundedXPath {
     private static final long MAX_VISITS = 5_000_000;
     private static final int MORE_VISITS_PER_ELEMENT = 50;
 
+    /**
+     * The JDK sorts each match into the earlier ones by a linear search, which reads nothing and so can't be counted.
+     * The time is generous, so that the visits decide all other cases, also on a slow machine.
+     */
+    private static final int MAX_SECONDS = 30;
+
+    private static final int ELEMENTS_PER_FURTHER_SECOND = 20_000;
+
     /** The JDK indexes elements by name, at a cost that grows with the square of their number. */
     private static final int MAX_OF_ONE_NAME = 250_000;
 
+    /** A variable that is always true, and counts a visit when it is read. */
+    private static final QName VISIT = new QName("pubsub-visit");
+
+    private static final String NAMELESS = "(?:\\*|text\\(\\)|node\\(\\))";
+
     /**
      * Matches a string literal; a step such as {@code /line[last()]}, with its name as group 1; or, as group 2, a step
-     * without a name whose predicate calls {@code last()}.
+     * without a name that may pass over a list for each item, by {@code last()} or by its axis.
      */
-    private static final Pattern USE_OF_LAST = Pattern.compile("'[^']*+'|\"[^\"]*+\""
+    private static final Pattern COSTLY_STEP = Pattern.compile("'[^']*+'|\"[^\"]*+\""
             + "|/(\\*|[\\p{L}_][\\p{L}\\p{N}_.-]*+)\\[\\s*last\\(\\)\\s*]"
-            + "|(\\*|text\\(\\)|node\\(\\))(?=\\[[^]]*last\\()");
+            + "|(" + NAMELESS + "(?=\\[[^]]*last\\()"
+            + "|(?<=(?:sibling|following|preceding|ancestor)::|\\.\\./|//)" + NAMELESS + "(?!\\s*\\[))");
 
     private final String expression;
     private final Object root;
     private final Map<String, Integer> elementsByName = new HashMap<>();
+    private final long startedAt = System.nanoTime();
+    private final long processorTimeAtStart = processorTime();
     private long visitsLeft = MAX_VISITS;
+    private long allowedNanos = TimeUnit.SECONDS.toNanos(MAX_SECONDS);
     private @Nullable UnreadableException refusal;
 
     private BoundedXPath(Document document, String expression) {
@@ -63,11 +85,7 @@ final class BoundedXPath {
 
     private Object evaluate() {
         try {
-            Object result = XPathFactory.newDefaultInstance()
-                    .newXPath()
-                    .compile(USE_OF_LAST.matcher(expression).replaceAll(BoundedXPath::bounded))
-                    .evaluateExpression(root)
-                    .value();
+            Object result = compile().evaluateExpression(root).value();
             if (result instanceof XPathNodes matches) {
                 List<Object> nodes = new ArrayList<>();
                 // A namespace node is the JDK's own, and no view.
@@ -76,11 +94,24 @@ final class BoundedXPath {
                 return nodes;
             }
             return result;
-        } catch (XPathExpressionException e) {
+        } catch (XPathExpressionException | RuntimeException e) {
             throw refusal != null // the JDK has wrapped it
                     ? refusal
                     : new UnreadableException(
                             "XPath " + expression + " can't be evaluated; fix it in the channel file", e);
+        }
+    }
+
+    private XPathExpression compile() throws XPathExpressionException {
+        XPath xpath = XPathFactory.newDefaultInstance().newXPath();
+        xpath.setXPathVariableResolver(name -> {
+            countVisit();
+            return name.equals(VISIT) ? true : null;
+        });
+        try {
+            return xpath.compile(COSTLY_STEP.matcher(expression).replaceAll(BoundedXPath::bounded));
+        } catch (XPathExpressionException e) {
+            return xpath.compile(expression); // the added predicates count towards the JDK's limit of operators
         }
     }
 
@@ -90,13 +121,13 @@ final class BoundedXPath {
      * prefixes differently after {@code //}.
      *
      * <p>A step without a name reads nothing from the document. It gets a predicate that always holds, so that its work
-     * is counted.
+     * is counted. Without {@code boolean()}, the JDK would take the variable for a position, and search more slowly.
      */
     private static String bounded(MatchResult match) {
         if (match.group(1) != null) {
             return "/$1[not(following-sibling::$1)][1]";
         }
-        return match.group(2) != null ? "$2[name() or string() or true()]" : Matcher.quoteReplacement(match.group());
+        return Matcher.quoteReplacement(match.group() + (match.group(2) == null ? "" : "[boolean($" + VISIT + ")]"));
     }
 
     private Object view(Object target, Class<?> type) {
@@ -110,10 +141,23 @@ final class BoundedXPath {
                     + " the list in parentheses before a position, as in (/o/line)[last() - 1]/n, and use no path"
                     + " in a predicate that leaves the item");
         }
+        // Processor time decides, so that a busy node parks nothing. The clock is cheaper to read.
+        if (System.nanoTime() - startedAt > allowedNanos && processorTime() - processorTimeAtStart > allowedNanos) {
+            throw refuse("exceeds the limit of " + MAX_SECONDS + " seconds of processor time, plus one per "
+                    + ELEMENTS_PER_FURTHER_SECOND + " elements. In the channel file, select a list directly, as in"
+                    + " /o/line/n, and go to siblings or ancestors only from a single item");
+        }
+    }
+
+    /** A virtual thread has no processor time, so the clock stands in. */
+    private static long processorTime() {
+        long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        return nanos < 0 ? System.nanoTime() : nanos;
     }
 
     private void countElement(Element element) {
         visitsLeft += MORE_VISITS_PER_ELEMENT;
+        allowedNanos += TimeUnit.SECONDS.toNanos(1) / ELEMENTS_PER_FURTHER_SECOND;
         if (elementsByName.merge(element.getNodeName(), 1, Integer::sum) > MAX_OF_ONE_NAME) {
             throw refuse("exceeds the limit of " + MAX_OF_ONE_NAME + " elements with one name. In the channel file,"
                     + " use a path of plain steps such as /o/line/n, and let the process count or add the values");

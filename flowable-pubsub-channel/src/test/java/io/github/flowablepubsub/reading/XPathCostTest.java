@@ -8,12 +8,14 @@ import io.github.flowablepubsub.lab.Allocations;
 import java.io.ByteArrayInputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +57,9 @@ class XPathCostTest {
             (/o/line)[last() - 1]/n | 14999
             /o/line[n = 14000]/following-sibling::line[1]/n | 14001
             sum(/o/line/n) | 112507500
+            sum(//n/../*) | 112507500
+            count(//*) | 30001
+            count(/o/line[1]/following-sibling::*) | 14999
             """)
     void aLongListIsRead(String xpath, String expected) {
         assertThat(read(lines(15_000), xpath)).isEqualTo(expected);
@@ -76,7 +81,10 @@ class XPathCostTest {
                 "/o/*[last() - 1]/n",
                 "/o/node()[position() = last()]/n",
                 "/o/*[local-name() = 'line'][last()]/n",
-                "/o/line[count(preceding-sibling::line) = 499]/n"
+                "/o/line[count(preceding-sibling::line) = 499]/n",
+                "/o/*[count(preceding-sibling::*) = 499]/n",
+                "/o/*[position() = count(../node())]/n",
+                "/o/*[position() * 2 + 1 = count(//*)]/n"
             })
     @Tag("extended")
     void anXPathThatPassesOverTheListForEachItemIsRefusedOnALongList(String xpath) {
@@ -84,6 +92,20 @@ class XPathCostTest {
         assertThatThrownBy(() -> read(lines(6000), xpath))
                 .isInstanceOf(UnreadableException.class)
                 .hasMessageContainingAll(xpath, "5000000", "(/o/line)[last() - 1]");
+    }
+
+    /** Without a limit, the JDK would sort the matches for hours. The timeout only ends such a run. */
+    @Test
+    @Tag("extended")
+    @Tag("slow")
+    @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void anXPathThatSelectsTheListAgainForEachItemIsRefusedOnALongList() {
+        String xpath = "count(/o/*/following-sibling::*)";
+
+        assertThat(read(lines(100), xpath)).isEqualTo("99");
+        assertThatThrownBy(() -> read(lines(60_000), xpath))
+                .isInstanceOf(UnreadableException.class)
+                .hasMessageContainingAll(xpath, "30 seconds of processor time", "from a single item");
     }
 
     @Test
@@ -107,6 +129,11 @@ class XPathCostTest {
         assertThat(ofMany).isLessThan(12 * ofFew);
     }
 
+    @Test
+    void anXPathAtTheLimitOfOperatorsIsRead() {
+        assertThat(read(lines(1), "count(//*)" + " + count(//*)".repeat(24))).isEqualTo("75");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -124,6 +151,12 @@ class XPathCostTest {
                 "concat('*[last()]', 2 * 3)",
                 "concat('/a[last()]', \"/b[last()]\", /o/g[last()]/@id)",
                 "name(/o/g[1]/a[1]/..)",
+                "count(//*) * count(//node())",
+                "count(//a/ancestor::node())",
+                "sum(//b/preceding-sibling::*)",
+                "sum(//b/../*) + count(//b/following::text())",
+                "name(//b/preceding::*)",
+                "concat('//*', '../*')",
                 "count(//namespace::*)",
                 "string(/)",
                 "count(id('x') | //text())",
