@@ -117,6 +117,8 @@ public final class DeadNodes implements EngineLifecycleListener {
                 ExecutorMapper executors = session.executors();
                 if (executors.jobsOf(owner()).isEmpty()
                         && executors.timersOf(owner()).isEmpty()) {
+                    heartbeat.end();
+                    executors.raise(Counter.first(owner())); // locks the row, so that no last heartbeat changes it
                     ownCounter(executors).ifPresent(executors::remove);
                 }
                 return true;

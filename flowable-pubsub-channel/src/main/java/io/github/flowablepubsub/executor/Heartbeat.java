@@ -44,6 +44,7 @@ final class Heartbeat {
 
     private volatile Moment lastBeat = Moment.now();
     private volatile @Nullable Moment endOfSilence;
+    private volatile boolean ended;
 
     Heartbeat(InboxTransactions transactions, Duration interval) {
         this.transactions = transactions;
@@ -60,7 +61,7 @@ final class Heartbeat {
         Moment began = Moment.now();
         List<Counter> counters = transactions.call(session -> {
             ExecutorMapper executors = session.executors();
-            if (executors.raise(own) == 0) {
+            if (executors.raise(own) == 0 && !ended) {
                 executors.add(own);
             }
             return executors.counters();
@@ -78,6 +79,11 @@ final class Heartbeat {
         return counters.stream()
                 .filter(counter -> next.getOrDefault(counter, 0) >= BEATS_UNTIL_SILENT)
                 .toList();
+    }
+
+    /** Keeps a heartbeat that is under way from adding the counter again, which the shutdown removes next. */
+    void end() {
+        ended = true;
     }
 
     /** Returns whether this node has missed so many heartbeats that the others may soon release its locks. */

@@ -14,11 +14,14 @@ import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.flowable.engine.RuntimeService;
@@ -212,6 +215,32 @@ abstract class DeadNodeContract {
 
         awaitBooked(1);
         eventually("the counter to go", () -> counters(owner) == 0);
+    }
+
+    @Test
+    void aHeartbeatDuringTheShutdownLeavesNoCounter() {
+        start(options -> options.fast = false); // too slow to remove the counter itself
+        JobNode clean = start();
+        String owner = clean.owner();
+        CompletableFuture<Thread> beating = new CompletableFuture<>();
+        CountDownLatch removing = new CountDownLatch(1);
+        Thread closing = Thread.currentThread();
+        clean.onStatement = sql -> {
+            if (Thread.currentThread().getName().contains("heartbeat") && sql.contains("REV_ = REV_ + 1")) {
+                beating.complete(Thread.currentThread());
+                var unused = Uninterruptibles.awaitUninterruptibly(removing, Duration.ofMinutes(1));
+            } else if (Thread.currentThread().equals(closing) && sql.contains("delete from ACT_GE_PROPERTY")) {
+                removing.countDown();
+                // Lets the heartbeat overtake the removal, unless a row lock holds it back.
+                Uninterruptibles.joinUninterruptibly(beating.join(), Duration.ofSeconds(1));
+            }
+        };
+        eventually("a heartbeat", beating::isDone);
+
+        clean.node.close();
+
+        eventually("the heartbeat to end", () -> !beating.join().isAlive());
+        assertThat(counters(owner)).isZero();
     }
 
     @Test
