@@ -23,11 +23,11 @@ class LinkageTest {
      */
     private static final Map<String, String> GUARDED = Map.of(
             // Guarded by FlowableVersion.hasEventFilters, which is checked when a channel file is read.
-            "pipeline/MessageReading", ".*/InboundEventFilter",
+            "channel/pipeline/MessageReading", ".*/InboundEventFilter",
             // Guarded by FlowableVersion.hasJobObservations.
-            "version/LimitingObservations", ".*JobExecutionObservation.*",
+            "support/version/LimitingObservations", ".*JobExecutionObservation.*",
             // Guarded by FlowableVersion.hasAdditionalSchemaManagers.
-            "version/SchemaManagers", ".*\\.addAdditionalSchemaManager\\(.*",
+            "support/version/SchemaManagers", ".*\\.addAdditionalSchemaManager\\(.*",
             // Only Jackson 3 loads its serializer.
             "starter/endpoint/OwnJson", ".*tools/jackson/.*",
             // Guarded by @ConditionalOnWebApplication.
@@ -51,7 +51,7 @@ class LinkageTest {
                         .map(problem -> name + " -> " + problem))
                 .toList();
 
-        assertTrue(classes.contains(PLUGIN + "correlation/Receivers"), "the plugin's jar was not read");
+        assertTrue(classes.contains(PLUGIN + "delivery/correlation/Receivers"), "the plugin's jar was not read");
         assertEquals("", String.join("\n", missing));
     }
 

@@ -7,11 +7,11 @@ import io.github.flowablepubsub.events.Measures;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.monitoring.InstanceMonitor;
 import io.github.flowablepubsub.operations.CheckStatus.Kind;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.Waits;
+import io.github.flowablepubsub.operations.monitoring.InstanceMonitor;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -122,7 +122,7 @@ final class ConsoleBench {
     private void measurePeriodicCheck(Node node) throws SQLException {
         EventPublisher events = new EventPublisher(List.of(), Measures.NONE);
         InstanceMonitor monitor = new InstanceMonitor(node.transactions(), node.channels(), events, List::of, Set::of);
-        Bench.quiet("io.github.flowablepubsub.monitoring", Level.ERROR);
+        Bench.quiet("io.github.flowablepubsub.operations.monitoring", Level.ERROR);
         measure("periodic check", () -> {
             EnumSet.complementOf(EnumSet.of(Kind.STRANDED_INSTANCES)).forEach(check -> runCheck(monitor, check));
             return monitor.status().jobBacklog().late();

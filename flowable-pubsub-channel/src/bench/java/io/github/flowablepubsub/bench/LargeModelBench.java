@@ -1,8 +1,8 @@
 package io.github.flowablepubsub.bench;
 
-import io.github.flowablepubsub.deployments.ModelCheck;
 import io.github.flowablepubsub.modelcheck.IgnoredFindings;
 import io.github.flowablepubsub.modelcheck.ModelCheckMode;
+import io.github.flowablepubsub.modelcheck.deployments.ModelCheck;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.InstantSource;

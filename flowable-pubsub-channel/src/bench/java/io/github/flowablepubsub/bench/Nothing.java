@@ -1,14 +1,14 @@
 package io.github.flowablepubsub.bench;
 
 import io.github.flowablepubsub.channel.DelegateExpressions;
-import io.github.flowablepubsub.correlation.Correlator;
-import io.github.flowablepubsub.correlation.InstanceLocks;
-import io.github.flowablepubsub.correlation.Outcome;
-import io.github.flowablepubsub.correlation.PendingMessage;
+import io.github.flowablepubsub.channel.pipeline.EventDefinitions;
+import io.github.flowablepubsub.channel.pipeline.MessageReader;
+import io.github.flowablepubsub.delivery.correlation.Correlator;
+import io.github.flowablepubsub.delivery.correlation.InstanceLocks;
+import io.github.flowablepubsub.delivery.correlation.Outcome;
+import io.github.flowablepubsub.delivery.correlation.PendingMessage;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.modelcheck.IgnoredFindings;
-import io.github.flowablepubsub.pipeline.EventDefinitions;
-import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.store.Triggered;
 import java.util.function.BooleanSupplier;
 

@@ -1,19 +1,19 @@
 package io.github.flowablepubsub.bench;
 
-import io.github.flowablepubsub.capacity.Concurrency;
-import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.DelegateExpressions;
+import io.github.flowablepubsub.channel.capacity.Concurrency;
+import io.github.flowablepubsub.channel.capacity.NodeCapacity;
+import io.github.flowablepubsub.channel.pipeline.EventDefinitions;
+import io.github.flowablepubsub.channel.pipeline.MessageReader;
 import io.github.flowablepubsub.delivery.CompositeFailureClassifier;
 import io.github.flowablepubsub.delivery.DeliveryContext;
 import io.github.flowablepubsub.delivery.DeliveryReporter;
 import io.github.flowablepubsub.delivery.FailureClassifier;
 import io.github.flowablepubsub.delivery.Rekeying;
 import io.github.flowablepubsub.delivery.RunningDeliveries;
+import io.github.flowablepubsub.delivery.relay.Relay;
 import io.github.flowablepubsub.events.EventPublisher;
 import io.github.flowablepubsub.inbox.Lane;
-import io.github.flowablepubsub.pipeline.EventDefinitions;
-import io.github.flowablepubsub.pipeline.MessageReader;
-import io.github.flowablepubsub.relay.Relay;
 import io.github.flowablepubsub.store.MessageUpdates;
 import java.time.Duration;
 import java.util.ArrayList;

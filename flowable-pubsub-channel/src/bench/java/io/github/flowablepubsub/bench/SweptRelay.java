@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.bench;
 
+import io.github.flowablepubsub.delivery.relay.Relay;
 import io.github.flowablepubsub.inbox.Lane;
-import io.github.flowablepubsub.relay.Relay;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.Collection;

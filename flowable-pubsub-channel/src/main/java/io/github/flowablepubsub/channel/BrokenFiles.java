@@ -1,9 +1,9 @@
 package io.github.flowablepubsub.channel;
 
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.definitions.PluginDeployer;
-import io.github.flowablepubsub.definitions.StoredEvents;
-import io.github.flowablepubsub.definitions.UnreadableDefinitions;
+import io.github.flowablepubsub.model.definitions.PluginDeployer;
+import io.github.flowablepubsub.model.definitions.StoredEvents;
+import io.github.flowablepubsub.model.definitions.UnreadableDefinitions;
 import io.github.flowablepubsub.store.DefinitionMapper;
 import io.github.flowablepubsub.store.StoredDefinition;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;

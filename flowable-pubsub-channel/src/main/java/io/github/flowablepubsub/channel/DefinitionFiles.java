@@ -9,7 +9,7 @@ import com.google.common.base.Strings;
 import com.google.common.base.Utf8;
 import com.google.common.collect.Streams;
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.definitions.StoredEvents;
+import io.github.flowablepubsub.model.definitions.StoredEvents;
 import io.github.flowablepubsub.reading.JsonFiles;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;
 import io.github.flowablepubsub.support.Causes;

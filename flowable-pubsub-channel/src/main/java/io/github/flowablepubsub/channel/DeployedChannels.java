@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.channel;
 
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.definitions.LatestDefinitions;
+import io.github.flowablepubsub.model.definitions.LatestDefinitions;
 import io.github.flowablepubsub.store.StoredDefinition;
 import java.util.List;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;

@@ -2,7 +2,7 @@ package io.github.flowablepubsub.channel;
 
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.definitions.PluginDeployer;
+import io.github.flowablepubsub.model.definitions.PluginDeployer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.connection;
 
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.version.Libraries;
+import io.github.flowablepubsub.support.version.Libraries;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 

@@ -10,7 +10,7 @@ import com.google.cloud.pubsub.v1.SubscriptionAdminSettings;
 import com.google.pubsub.v1.AcknowledgeRequest;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.support.Causes;
-import io.github.flowablepubsub.version.Libraries;
+import io.github.flowablepubsub.support.version.Libraries;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
-import io.github.flowablepubsub.capacity.MessageMemory;
+import io.github.flowablepubsub.channel.capacity.MessageMemory;
 import io.github.flowablepubsub.inbox.ChannelId;
 import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;

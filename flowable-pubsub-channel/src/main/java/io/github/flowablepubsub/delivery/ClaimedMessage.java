@@ -1,19 +1,19 @@
 package io.github.flowablepubsub.delivery;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.github.flowablepubsub.capacity.MessageMemory;
 import io.github.flowablepubsub.channel.RegisteredChannel;
-import io.github.flowablepubsub.correlation.Correlator;
-import io.github.flowablepubsub.correlation.LostRaceException;
-import io.github.flowablepubsub.correlation.OlderLookupFailedException;
-import io.github.flowablepubsub.correlation.Outcome;
-import io.github.flowablepubsub.correlation.PendingMessage;
+import io.github.flowablepubsub.channel.capacity.MessageMemory;
+import io.github.flowablepubsub.channel.pipeline.ReadResult;
+import io.github.flowablepubsub.delivery.correlation.Correlator;
+import io.github.flowablepubsub.delivery.correlation.LostRaceException;
+import io.github.flowablepubsub.delivery.correlation.OlderLookupFailedException;
+import io.github.flowablepubsub.delivery.correlation.Outcome;
+import io.github.flowablepubsub.delivery.correlation.PendingMessage;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.pipeline.ReadResult;
 import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;

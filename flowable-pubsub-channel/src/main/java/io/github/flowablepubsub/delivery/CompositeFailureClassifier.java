@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.correlation.LostRaceException;
+import io.github.flowablepubsub.delivery.correlation.LostRaceException;
 import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.LostRaces;

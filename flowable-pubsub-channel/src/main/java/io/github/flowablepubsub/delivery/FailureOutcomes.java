@@ -1,16 +1,16 @@
 package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.channel.UnknownBeanException;
-import io.github.flowablepubsub.correlation.Outcome;
-import io.github.flowablepubsub.correlation.Outcome.Undelivered;
+import io.github.flowablepubsub.channel.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.delivery.DeliveryAttempt.Phase;
+import io.github.flowablepubsub.delivery.correlation.Outcome;
+import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.guard.CaughtFailureException;
 import io.github.flowablepubsub.guard.LookupMistakeException;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.FailureText;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.DatabaseAdvice;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;

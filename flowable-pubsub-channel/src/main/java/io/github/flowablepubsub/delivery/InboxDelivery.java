@@ -1,9 +1,9 @@
 package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.correlation.InstanceBusyException;
-import io.github.flowablepubsub.correlation.LostRaceException;
 import io.github.flowablepubsub.delivery.DeliveryAttempt.Phase;
+import io.github.flowablepubsub.delivery.correlation.InstanceBusyException;
+import io.github.flowablepubsub.delivery.correlation.LostRaceException;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;

@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.capacity.MessageMemory;
+import io.github.flowablepubsub.channel.capacity.MessageMemory;
 import io.github.flowablepubsub.inbox.Lane;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,18 +1,18 @@
 package io.github.flowablepubsub.engine;
 
-import io.github.flowablepubsub.capacity.NodeCapacity;
-import io.github.flowablepubsub.correlation.BypassedExtensions;
-import io.github.flowablepubsub.correlation.SubscriptionListener.Change;
-import io.github.flowablepubsub.correlation.SubscriptionListener.Kind;
+import io.github.flowablepubsub.channel.capacity.NodeCapacity;
 import io.github.flowablepubsub.delivery.StuckDelivery;
+import io.github.flowablepubsub.delivery.correlation.BypassedExtensions;
+import io.github.flowablepubsub.delivery.correlation.SubscriptionListener.Change;
+import io.github.flowablepubsub.delivery.correlation.SubscriptionListener.Kind;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
-import io.github.flowablepubsub.monitoring.InstanceMonitor;
 import io.github.flowablepubsub.operations.CheckStatus;
 import io.github.flowablepubsub.operations.HeldTimer;
 import io.github.flowablepubsub.operations.InstanceStatus;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.TableState;
+import io.github.flowablepubsub.operations.monitoring.InstanceMonitor;
 import io.github.flowablepubsub.publisher.PubSubPublisher;
 import io.github.flowablepubsub.store.MatchKeys;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;

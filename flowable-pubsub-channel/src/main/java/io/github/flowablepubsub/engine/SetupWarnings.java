@@ -1,10 +1,10 @@
 package io.github.flowablepubsub.engine;
 
-import io.github.flowablepubsub.capacity.PoolDeadlock;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.channel.capacity.PoolDeadlock;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.store.DatabaseWarnings;
 import io.github.flowablepubsub.store.InboxSchemaManager;

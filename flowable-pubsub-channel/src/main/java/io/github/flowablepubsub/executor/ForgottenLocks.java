@@ -4,7 +4,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
-import io.github.flowablepubsub.version.FlowableFields;
+import io.github.flowablepubsub.support.version.FlowableFields;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;

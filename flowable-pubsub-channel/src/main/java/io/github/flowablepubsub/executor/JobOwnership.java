@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.executor;
 
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.version.FlowableFields;
+import io.github.flowablepubsub.support.version.FlowableFields;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Date;

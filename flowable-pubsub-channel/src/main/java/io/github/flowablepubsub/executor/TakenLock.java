@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.executor;
 
-import io.github.flowablepubsub.version.FlowableVersion;
+import io.github.flowablepubsub.support.version.FlowableVersion;
 import java.time.Instant;
 import java.util.Date;
 import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;

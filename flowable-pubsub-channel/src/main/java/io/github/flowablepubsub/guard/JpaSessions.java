@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.guard;
 
-import io.github.flowablepubsub.version.FlowableFields;
+import io.github.flowablepubsub.support.version.FlowableFields;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.common.engine.impl.interceptor.Session;
 import org.flowable.variable.service.impl.types.EntityManagerSession;

@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.guard;
 
 import io.github.flowablepubsub.support.Texts;
-import io.github.flowablepubsub.version.FlowableFields;
+import io.github.flowablepubsub.support.version.FlowableFields;
 import org.flowable.common.engine.impl.interceptor.Command;
 import org.flowable.engine.impl.cmd.TriggerCmd;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntityImpl;

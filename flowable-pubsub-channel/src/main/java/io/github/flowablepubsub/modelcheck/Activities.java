@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.modelcheck;
 
-import io.github.flowablepubsub.version.BpmnElements;
+import io.github.flowablepubsub.support.version.BpmnElements;
 import java.util.List;
 import java.util.function.Predicate;
 import org.flowable.bpmn.model.FlowNode;

@@ -2,7 +2,7 @@ package io.github.flowablepubsub.modelcheck;
 
 import static com.google.common.base.Strings.isNullOrEmpty;
 
-import io.github.flowablepubsub.version.BpmnElements;
+import io.github.flowablepubsub.support.version.BpmnElements;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

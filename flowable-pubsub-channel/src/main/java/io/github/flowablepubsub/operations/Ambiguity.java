@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.correlation.RivalMessages;
+import io.github.flowablepubsub.delivery.correlation.RivalMessages;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;

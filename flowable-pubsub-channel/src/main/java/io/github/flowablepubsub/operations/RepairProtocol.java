@@ -2,12 +2,12 @@ package io.github.flowablepubsub.operations;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.correlation.Correlator;
-import io.github.flowablepubsub.correlation.InstanceBusyException;
-import io.github.flowablepubsub.correlation.InstanceLocks;
-import io.github.flowablepubsub.correlation.NotReceivingException;
 import io.github.flowablepubsub.delivery.CompositeFailureClassifier;
 import io.github.flowablepubsub.delivery.LaneOrder;
+import io.github.flowablepubsub.delivery.correlation.Correlator;
+import io.github.flowablepubsub.delivery.correlation.InstanceBusyException;
+import io.github.flowablepubsub.delivery.correlation.InstanceLocks;
+import io.github.flowablepubsub.delivery.correlation.NotReceivingException;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.Lane;

@@ -2,7 +2,7 @@ package io.github.flowablepubsub.publisher;
 
 import io.github.flowablepubsub.connection.Advice;
 import io.github.flowablepubsub.support.Causes;
-import io.github.flowablepubsub.version.Libraries;
+import io.github.flowablepubsub.support.version.Libraries;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.SocketException;

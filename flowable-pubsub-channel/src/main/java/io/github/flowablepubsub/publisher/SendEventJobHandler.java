@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.publisher;
 
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.pipeline.MessageKeys;
+import io.github.flowablepubsub.channel.pipeline.MessageKeys;
 import java.util.Objects;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntity;

@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.publisher;
 
-import io.github.flowablepubsub.capacity.NodeCapacity;
-import io.github.flowablepubsub.version.JobPermits;
+import io.github.flowablepubsub.channel.capacity.NodeCapacity;
+import io.github.flowablepubsub.support.version.JobPermits;
 import org.flowable.engine.impl.jobexecutor.AsyncSendEventJobHandler;
 import org.flowable.job.api.JobInfo;
 import org.flowable.job.service.impl.asyncexecutor.AbstractAsyncExecutor;

@@ -2,7 +2,7 @@ package io.github.flowablepubsub.publisher;
 
 import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.capacity.NodeCapacity;
+import io.github.flowablepubsub.channel.capacity.NodeCapacity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

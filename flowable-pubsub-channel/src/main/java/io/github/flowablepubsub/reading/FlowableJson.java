@@ -3,7 +3,7 @@ package io.github.flowablepubsub.reading;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Throwables;
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.version.FlowableVersion;
+import io.github.flowablepubsub.support.version.FlowableVersion;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;

@@ -1,13 +1,13 @@
 package io.github.flowablepubsub.subscriber;
 
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.channel.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.delivery.DirectDelivery;
 import io.github.flowablepubsub.delivery.DirectDelivery.Busy;
 import io.github.flowablepubsub.delivery.DirectDelivery.Result;
 import io.github.flowablepubsub.delivery.DirectDelivery.Waiter;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

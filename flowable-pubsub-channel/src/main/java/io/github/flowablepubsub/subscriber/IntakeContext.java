@@ -1,10 +1,10 @@
 package io.github.flowablepubsub.subscriber;
 
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.capacity.NodeCapacity;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.channel.capacity.NodeCapacity;
+import io.github.flowablepubsub.channel.pipeline.MessageReader;
 import io.github.flowablepubsub.events.EventPublisher;
-import io.github.flowablepubsub.pipeline.MessageReader;
 import io.github.flowablepubsub.store.DatabaseProbe;
 import io.github.flowablepubsub.store.MessageStore;
 import java.time.Duration;

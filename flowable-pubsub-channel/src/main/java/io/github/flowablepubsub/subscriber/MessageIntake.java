@@ -2,11 +2,11 @@ package io.github.flowablepubsub.subscriber;
 
 import com.google.protobuf.Timestamp;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.channel.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.support.MessageMdc;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.github.flowablepubsub.subscriber;
 
 import com.google.cloud.pubsub.v1.AckReplyConsumer;
 import com.google.pubsub.v1.PubsubMessage;
-import io.github.flowablepubsub.pipeline.KeyReader;
+import io.github.flowablepubsub.channel.pipeline.KeyReader;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 

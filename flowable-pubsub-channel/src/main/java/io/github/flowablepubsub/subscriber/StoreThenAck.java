@@ -2,11 +2,11 @@ package io.github.flowablepubsub.subscriber;
 
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.channel.pipeline.KeyReader;
+import io.github.flowablepubsub.channel.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.NewMessage;
-import io.github.flowablepubsub.pipeline.KeyReader;
-import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.store.DatabaseAdvice;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
-import io.github.flowablepubsub.correlation.Outcome;
 import io.github.flowablepubsub.delivery.Decision.Facts;
+import io.github.flowablepubsub.delivery.correlation.Outcome;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;

@@ -2,7 +2,7 @@ package io.github.flowablepubsub.delivery;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
-import io.github.flowablepubsub.correlation.InstanceBusyException;
+import io.github.flowablepubsub.delivery.correlation.InstanceBusyException;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.inbox.ChannelId;
 import java.util.List;

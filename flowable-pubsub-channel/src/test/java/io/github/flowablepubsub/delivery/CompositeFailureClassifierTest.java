@@ -2,7 +2,7 @@ package io.github.flowablepubsub.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.correlation.LostRaceException;
+import io.github.flowablepubsub.delivery.correlation.LostRaceException;
 import io.github.flowablepubsub.inbox.FailureKind;
 import java.sql.SQLException;
 import org.flowable.common.engine.api.FlowableException;

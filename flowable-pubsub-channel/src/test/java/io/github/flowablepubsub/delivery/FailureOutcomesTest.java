@@ -2,8 +2,8 @@ package io.github.flowablepubsub.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.delivery.DeliveryAttempt.Phase;
+import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.inbox.Reason;
 import java.sql.SQLException;

@@ -3,7 +3,7 @@ package io.github.flowablepubsub.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.github.flowablepubsub.correlation.CaseTest;
+import io.github.flowablepubsub.delivery.correlation.CaseTest;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.lab.InboxTable;

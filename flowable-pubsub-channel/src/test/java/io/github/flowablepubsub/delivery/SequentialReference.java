@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.delivery;
 
-import io.github.flowablepubsub.correlation.CaseTest;
+import io.github.flowablepubsub.delivery.correlation.CaseTest;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;

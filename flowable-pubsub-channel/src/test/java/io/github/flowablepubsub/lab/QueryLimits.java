@@ -7,7 +7,7 @@ public final class QueryLimits {
 
     private QueryLimits() {}
 
-    /** Returns the value of a constant such as {@code wakeup.WakeUp.MAX_BATCH}. */
+    /** Returns the value of a constant such as {@code delivery.wakeup.WakeUp.MAX_BATCH}. */
     public static int of(String constant) {
         int dot = constant.lastIndexOf('.');
         try {

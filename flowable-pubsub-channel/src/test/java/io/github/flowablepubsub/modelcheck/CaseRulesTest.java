@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** The model check's rules for CMMN cases. */
-@EnabledIf("io.github.flowablepubsub.correlation.CaseTest#isThere")
+@EnabledIf("io.github.flowablepubsub.delivery.correlation.CaseTest#isThere")
 class CaseRulesTest {
 
     private static CaseLab lab;

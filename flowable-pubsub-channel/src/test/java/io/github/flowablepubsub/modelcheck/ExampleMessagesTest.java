@@ -9,9 +9,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
-import io.github.flowablepubsub.deployments.ExampleMessage;
-import io.github.flowablepubsub.deployments.ExampleMessages;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.modelcheck.deployments.ExampleMessage;
+import io.github.flowablepubsub.modelcheck.deployments.ExampleMessages;
 import io.github.flowablepubsub.operations.EditPreview;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

@@ -22,8 +22,8 @@ import static org.junit.jupiter.api.Named.named;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.common.reflect.Reflection;
-import io.github.flowablepubsub.deployments.ModelCheck;
 import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.modelcheck.deployments.ModelCheck;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;

@@ -14,8 +14,8 @@ import static io.github.flowablepubsub.modelcheck.Snippets.start;
 import static io.github.flowablepubsub.modelcheck.Snippets.waitFor;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.deployments.ExampleMessage;
-import io.github.flowablepubsub.deployments.ExampleMessages;
+import io.github.flowablepubsub.modelcheck.deployments.ExampleMessage;
+import io.github.flowablepubsub.modelcheck.deployments.ExampleMessages;
 import io.github.flowablepubsub.server.ModelAssertions;
 import java.util.List;
 import org.flowable.eventregistry.api.InboundEventTransformer;

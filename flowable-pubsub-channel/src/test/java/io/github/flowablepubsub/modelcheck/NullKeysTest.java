@@ -116,7 +116,7 @@ class NullKeysTest extends SharedShop {
     }
 
     @Test
-    @EnabledIf("io.github.flowablepubsub.correlation.CaseTest#isThere")
+    @EnabledIf("io.github.flowablepubsub.delivery.correlation.CaseTest#isThere")
     void aCaseThatWaitsWithANullCorrelationKeyIsLogged() {
         try (CaseLab lab = new CaseLab(Map.of())) {
             lab.node.deployEvents(Map.of("paid.event", event("paid"), "in.channel", fixed("paid", "")));

@@ -1,9 +1,9 @@
 package io.github.flowablepubsub.modelcheck;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.github.flowablepubsub.deployments.ModelCheck;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.modelcheck.deployments.ModelCheck;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 class CaseSendTest {
 
     @Test
-    @EnabledIf("io.github.flowablepubsub.correlation.CaseTest#isThere")
+    @EnabledIf("io.github.flowablepubsub.delivery.correlation.CaseTest#isThere")
     void aCaseThatIsRolledBackPublishesNothing() {
         try (CaseLab lab = new CaseLab(Map.of())) {
             lab.server.createTopic("cases");

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.DescriptorProto.ReservedRange;
-import io.github.flowablepubsub.pipeline.ReadResult;
+import io.github.flowablepubsub.channel.pipeline.ReadResult;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.charset.Charset;

@@ -4,7 +4,7 @@ import static io.github.flowablepubsub.reading.ReaderLab.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.pipeline.ReadResult;
+import io.github.flowablepubsub.channel.pipeline.ReadResult;
 import java.util.Base64;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;

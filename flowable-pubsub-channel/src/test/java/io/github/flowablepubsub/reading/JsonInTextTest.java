@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.github.flowablepubsub.pipeline.ReadResult;
+import io.github.flowablepubsub.channel.pipeline.ReadResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.flowable.eventregistry.api.InboundEventDeserializer;

@@ -8,9 +8,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.flowablepubsub.channel.pipeline.KeyReader;
+import io.github.flowablepubsub.channel.pipeline.ReadResult;
 import io.github.flowablepubsub.lab.LogLines;
-import io.github.flowablepubsub.pipeline.KeyReader;
-import io.github.flowablepubsub.pipeline.ReadResult;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;

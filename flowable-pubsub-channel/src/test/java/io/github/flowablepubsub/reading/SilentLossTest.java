@@ -6,8 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.flowablepubsub.channel.pipeline.ReadResult;
 import io.github.flowablepubsub.lab.LogLines;
-import io.github.flowablepubsub.pipeline.ReadResult;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;

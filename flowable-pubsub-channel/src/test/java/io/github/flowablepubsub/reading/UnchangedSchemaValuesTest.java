@@ -14,7 +14,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
-import io.github.flowablepubsub.pipeline.SchemaUnavailableException;
+import io.github.flowablepubsub.channel.pipeline.SchemaUnavailableException;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.pubsub.v1.PubsubMessage;
-import io.github.flowablepubsub.pipeline.ReadResult;
+import io.github.flowablepubsub.channel.pipeline.ReadResult;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;

@@ -3,7 +3,7 @@ package io.github.flowablepubsub.sqlfaults;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.reflect.Reflection;
-import io.github.flowablepubsub.correlation.Correlator;
+import io.github.flowablepubsub.delivery.correlation.Correlator;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

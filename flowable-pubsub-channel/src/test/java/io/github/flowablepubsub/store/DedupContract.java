@@ -7,7 +7,7 @@ import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.lab.InboxTable;
-import io.github.flowablepubsub.retention.Retention;
+import io.github.flowablepubsub.operations.retention.Retention;
 import io.github.flowablepubsub.store.MessageStore.Deduplicated;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

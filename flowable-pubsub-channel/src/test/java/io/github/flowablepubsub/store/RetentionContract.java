@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.lab.InboxTable;
-import io.github.flowablepubsub.retention.Retention;
+import io.github.flowablepubsub.operations.retention.Retention;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -7,7 +7,7 @@ import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.lab.CountedSource;
 import io.github.flowablepubsub.lab.CountedSource.Counted;
 import io.github.flowablepubsub.lab.Node;
-import io.github.flowablepubsub.retention.RetentionTest;
+import io.github.flowablepubsub.operations.retention.RetentionTest;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;

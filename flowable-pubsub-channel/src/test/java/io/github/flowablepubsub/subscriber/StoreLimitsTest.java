@@ -9,7 +9,7 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.ManyRows;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.QueryLimits;
-import io.github.flowablepubsub.retention.RetentionTest;
+import io.github.flowablepubsub.operations.retention.RetentionTest;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;

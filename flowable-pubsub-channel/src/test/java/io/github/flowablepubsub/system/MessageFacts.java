@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.system;
 
-import io.github.flowablepubsub.correlation.EnteredFor;
+import io.github.flowablepubsub.delivery.correlation.EnteredFor;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import java.time.Instant;

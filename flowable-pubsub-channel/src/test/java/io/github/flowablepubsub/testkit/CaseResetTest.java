@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-@EnabledIf("io.github.flowablepubsub.correlation.CaseTest#isThere")
+@EnabledIf("io.github.flowablepubsub.delivery.correlation.CaseTest#isThere")
 class CaseResetTest {
 
     @Test

@@ -4,7 +4,7 @@ import io.github.flowablepubsub.connection.ClientCheck;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.server.HttpPublishing;
 import io.github.flowablepubsub.server.PubSubServer;
-import io.github.flowablepubsub.version.Libraries;
+import io.github.flowablepubsub.support.version.Libraries;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import org.flowable.engine.ProcessEngine;

@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.starter;
 
-import io.github.flowablepubsub.deployments.ModelCheckException;
 import io.github.flowablepubsub.modelcheck.ModelFinding;
+import io.github.flowablepubsub.modelcheck.deployments.ModelCheckException;
 import java.util.stream.Collectors;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;

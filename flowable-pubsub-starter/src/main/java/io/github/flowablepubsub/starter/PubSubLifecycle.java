@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.starter;
 
-import io.github.flowablepubsub.deployments.DeploymentGuard;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.modelcheck.deployments.DeploymentGuard;
 import java.util.Optional;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;

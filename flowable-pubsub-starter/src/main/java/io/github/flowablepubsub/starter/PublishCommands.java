@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.starter;
 
-import io.github.flowablepubsub.deployments.ExampleMessage;
-import io.github.flowablepubsub.deployments.ExampleMessages;
+import io.github.flowablepubsub.modelcheck.deployments.ExampleMessage;
+import io.github.flowablepubsub.modelcheck.deployments.ExampleMessages;
 import io.github.flowablepubsub.support.Texts;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

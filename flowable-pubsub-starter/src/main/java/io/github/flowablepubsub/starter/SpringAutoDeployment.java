@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.starter;
 
-import io.github.flowablepubsub.deployments.AutoDeployment;
+import io.github.flowablepubsub.modelcheck.deployments.AutoDeployment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

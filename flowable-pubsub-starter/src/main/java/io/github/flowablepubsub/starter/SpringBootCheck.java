@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.starter;
 
-import io.github.flowablepubsub.version.FlowableVersion;
+import io.github.flowablepubsub.support.version.FlowableVersion;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;

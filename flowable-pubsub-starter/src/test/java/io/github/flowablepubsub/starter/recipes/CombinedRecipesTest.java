@@ -2,10 +2,10 @@ package io.github.flowablepubsub.starter.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.deployments.ExampleMessage;
-import io.github.flowablepubsub.deployments.ExampleMessages;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.lab.Recipes;
+import io.github.flowablepubsub.modelcheck.deployments.ExampleMessage;
+import io.github.flowablepubsub.modelcheck.deployments.ExampleMessages;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.server.ModelAssertions;
 import java.util.List;

@@ -1,0 +1,118 @@
+package io.github.flowablepubsub.delivery.correlation;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.channel.pipeline.EventDefinitions;
+import io.github.flowablepubsub.channel.pipeline.MessageReader;
+import io.github.flowablepubsub.channel.pipeline.ParsedMessage;
+import io.github.flowablepubsub.channel.pipeline.ReadResult;
+import io.github.flowablepubsub.channel.pipeline.SchemaUnavailableException;
+import io.github.flowablepubsub.events.Tracing;
+import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.store.RowChange;
+import io.github.flowablepubsub.store.Triggered;
+import java.util.List;
+import java.util.function.Supplier;
+import org.flowable.eventsubscription.api.EventSubscription;
+
+/** Delivers a message to a receiver that an operator chooses. */
+@Internal
+public final class ManualDelivery {
+
+    private final Receivers receivers;
+    private final ReceiverSearch search;
+    private final Misfits misfits;
+    private final AppConsumers appConsumers;
+    private final MessageReader reader;
+    private final EventDefinitions definitions;
+    private final Tracing tracing;
+
+    ManualDelivery(
+            Receivers receivers,
+            ReceiverSearch search,
+            Misfits misfits,
+            AppConsumers appConsumers,
+            MessageReader reader,
+            EventDefinitions definitions,
+            Tracing tracing) {
+        this.receivers = receivers;
+        this.search = search;
+        this.misfits = misfits;
+        this.appConsumers = appConsumers;
+        this.reader = reader;
+        this.definitions = definitions;
+        this.tracing = tracing;
+    }
+
+    /**
+     * Delivers a message to the one receiver that an operator chose, regardless of the channel's cardinality and other
+     * receivers.
+     *
+     * @param receiver the id of an execution, process instance, plan item instance or case instance
+     * @return the update that marks the message's inbox row as delivered
+     * @throws NotReceivingException if that receiver can't take the message now; nothing was changed
+     * @throws RuntimeException if the delivery failed; let it propagate, so that the partial effects are rolled back
+     */
+    public RowChange deliverTo(RegisteredChannel channel, Incoming message, String receiver, InstanceLocks locks) {
+        ParsedMessage parsed = reader.parseOnce(channel, message);
+        Route route = routeOfOnlyEvent(channel, parsed::resultWithBody);
+        CurrentDelivery.begin(channel.id(), message.messageId());
+        locks.beginSearch(channel.id(), message);
+        EventSubscription to = ReceiverSearch.underLocks(
+                locks, () -> ReceiverSelection.chosenByOperator(route.find(), receiver, receivers::details), List::of);
+        if (receivers.isSuspended(to)) {
+            throw new NotReceivingException(receiver + " is suspended; activate it, then deliver the message");
+        } else if (receivers.hasUnsentRequest(to)) {
+            throw new NotReceivingException(receiver + " has not sent its request yet; retry its send job first");
+        }
+        Outcome.Undelivered misfit = misfits.unknownField(new Fanout.Target(route, to), channel.config(), null);
+        if (misfit != null) {
+            throw new NotReceivingException(
+                    misfit.error().whole() + ". Otherwise add the field to the event, and map it");
+        }
+        boolean unused = tracing.correlate(channel.id(), channel.config().subscriptions(), message, () -> {
+            route.deliver(to);
+            UnlockedBranches.check(locks);
+            return appConsumers.handle(route.event);
+        });
+        return RowChange.delivered(new Triggered(TriggeredReceivers.of(to))).withNote(parsed.note());
+    }
+
+    /**
+     * Returns up to ten waiting receivers that an operator can choose for {@link #deliverTo}. Changes nothing.
+     *
+     * @throws NotReceivingException if the message can't be read as one event, or can't be correlated
+     */
+    public List<Subscription> candidates(RegisteredChannel channel, Incoming message) {
+        return ReceiverSelection.candidates(
+                routeOfOnlyEvent(channel, () -> reader.readUnfiltered(channel, message))
+                        .find(),
+                receivers::details);
+    }
+
+    private Route routeOfOnlyEvent(RegisteredChannel channel, Supplier<ReadResult> read) {
+        if (channel.config().hasLookup()) {
+            throw new NotReceivingException("The look-up of channel " + channel.id()
+                    + " chooses the receiver, so you can't choose one. Retry the message to offer it again");
+        }
+        definitions.refresh();
+        ReadResult reading;
+        try {
+            reading = read.get();
+        } catch (SchemaUnavailableException e) {
+            throw new NotReceivingException("The message can't be read now. " + e.getMessage());
+        }
+        if (!(reading instanceof ReadResult.Events events) || events.events().size() != 1) {
+            throw new NotReceivingException(
+                    "The message is not read as one event of a definition that is deployed, as a"
+                            + " chosen receiver needs it");
+        }
+        Route route = search.route(events.events().get(0), channel.config());
+        String validationError = route.validationError();
+        if (validationError != null) {
+            throw new NotReceivingException("The message can't be looked up: " + validationError);
+        }
+        return route;
+    }
+}

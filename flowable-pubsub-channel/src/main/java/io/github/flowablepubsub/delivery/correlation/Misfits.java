@@ -1,0 +1,117 @@
+package io.github.flowablepubsub.delivery.correlation;
+
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
+import io.github.flowablepubsub.channel.pipeline.EventDefinitions;
+import io.github.flowablepubsub.delivery.correlation.Fanout.Target;
+import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
+import io.github.flowablepubsub.inbox.ErrorText;
+import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.modelcheck.IgnoredFindings;
+import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
+import io.github.flowablepubsub.modelcheck.Receiver;
+import io.github.flowablepubsub.store.InboxRow;
+import io.github.flowablepubsub.support.Setting;
+import java.util.List;
+import java.util.Map;
+import org.flowable.eventregistry.model.EventModel;
+import org.flowable.eventsubscription.api.EventSubscription;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@linkplain TriggerChecks checks} that a receiver's model fits the event. They park what the model check's findings
+ * of the same names foresee, unless the finding is ignored. The model check alone can't prevent these deliveries: running
+ * instances keep their old model, and get the latest event.
+ */
+record Misfits(Receivers receivers, EventDefinitions definitions, IgnoredFindings ignored) {
+
+    /** Objects to a wait that matches every order's message. */
+    @Nullable
+    Undelivered missingCorrelation(Target target, ChannelConfig channel, @Nullable InboxRow row) {
+        EventSubscription to = target.to();
+        if (!(target.route() instanceof RegistryRoute route)
+                || Receivers.execution(to) == null
+                || channel.policy(route.event.getEventKey()).cardinality() == Cardinality.ALL) {
+            return null;
+        }
+        Receiver element = receivers.receiver(to);
+        // A migrated instance can have another key than its model says, so the event subscription decides first.
+        boolean hasKey = to.getConfiguration() != null;
+        if (element == null || (hasKey && (element.correlation().isEmpty() || element.readsVariables()))) {
+            return null;
+        }
+        Map<String, String> constants = hasKey ? element.correlation() : Map.of();
+        List<String> unused = route.parameters.stream()
+                .filter(parameter -> !constants.containsKey(parameter))
+                .toList();
+        if (unused.isEmpty() || isIgnored(Code.MISSING_CORRELATION, to, element.id())) {
+            return null;
+        }
+        requireLatestEvent(route, row);
+        return Outcome.undelivered(
+                Reason.MISSING_CORRELATION,
+                ErrorText.of("A receiver waits for event " + route.event.getEventKey()
+                        + " without correlation parameter " + String.join(", ", unused) + ": "
+                        + receivers.details(to).describe() + ". If it is meant to get every order's message, "
+                        + howToIgnore(Code.MISSING_CORRELATION, to, element.id())));
+    }
+
+    /** Objects to a receiver that would read null for a field that the event does not define. */
+    @Nullable
+    Undelivered unknownField(Target target, ChannelConfig channel, @Nullable InboxRow row) {
+        EventSubscription to = target.to();
+        if (!(target.route() instanceof RegistryRoute route) || mayAddFields(channel)) {
+            return null;
+        }
+        EventModel event = route.model;
+        Receiver element = receivers.receiver(to);
+        if (event == null || element == null) {
+            return null;
+        }
+        List<String> unknown = element.outParameters().stream()
+                .filter(field -> event.getPayload(field) == null && !hasValue(route, field))
+                .filter(field -> !isIgnored(Code.UNKNOWN_FIELD, to, element.idOf(field)))
+                .distinct()
+                .toList();
+        if (unknown.isEmpty() || isIgnored(Code.UNKNOWN_FIELD, to, element.id())) {
+            return null;
+        }
+        requireLatestEvent(route, row);
+        return Outcome.undelivered(
+                Reason.UNKNOWN_FIELD,
+                ErrorText.of("Element " + element.id() + " of " + (Receivers.isCase(to) ? "case " : "process ")
+                        + receivers.definitionKey(to) + " reads field " + String.join(", ", unknown) + ", which event "
+                        + route.event.getEventKey() + " does not have. If its variable may be null, "
+                        + howToIgnore(Code.UNKNOWN_FIELD, to, element.idOf(unknown.get(0)))));
+    }
+
+    /** Returns whether a bean builds the events, whose optional fields then need no definition. */
+    private static boolean mayAddFields(ChannelConfig channel) {
+        return channel.payloadExtractorDelegateExpression() != null
+                || channel.eventTransformerDelegateExpression() != null
+                || channel.pipelineDelegateExpression() != null;
+    }
+
+    private static boolean hasValue(Route route, String field) {
+        return route.event.getPayloadInstances().stream().anyMatch(value -> field.equals(value.getDefinitionName()));
+    }
+
+    /** Repeats the delivery if the cached event is stale: a new model may fit the event that was deployed with it. */
+    @SuppressWarnings("ReferenceEquality")
+    private void requireLatestEvent(RegistryRoute route, @Nullable InboxRow row) {
+        if (row != null) {
+            definitions.refresh();
+            if (definitions.modelOf(route.event) != route.model) {
+                throw new LostRaceException("Event " + route.event.getEventKey() + " was deployed again");
+            }
+        }
+    }
+
+    private boolean isIgnored(Code code, EventSubscription to, String element) {
+        return ignored.contains(code, receivers.definitionKey(to), element);
+    }
+
+    private String howToIgnore(Code code, EventSubscription to, String element) {
+        return "add " + code + ":" + receivers.definitionKey(to) + "/" + element + " to " + Setting.MODEL_CHECK_IGNORE;
+    }
+}

@@ -1,0 +1,141 @@
+package io.github.flowablepubsub.delivery.correlation;
+
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.pipeline.ReadResult;
+import io.github.flowablepubsub.inbox.ErrorText;
+import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.store.MatchKeys;
+import io.github.flowablepubsub.store.Triggered;
+import io.github.flowablepubsub.support.Texts;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The result of a delivery attempt. */
+@Internal
+public sealed interface Outcome {
+
+    /** Every receiver that the cardinality allows was triggered. */
+    record Delivered(Triggered receivers) implements Outcome {}
+
+    /** Nothing was done, because an older message with the same order key must be delivered first. */
+    record NotNext() implements Outcome {}
+
+    /**
+     * No receiver was triggered.
+     *
+     * @param error the cause, for an operator
+     * @param awaited identifies the event subscriptions whose creation wakes the waiting message; null if no receiver
+     *     was searched for, or the message need not wait
+     * @param receiverPending whether the receiver exists but is not ready, in which case the message does not expire
+     * @param holdsUpOthers whether a suspended receiver also blocks delivery to active receivers, which raises an alert
+     *     at once
+     * @param permanent whether the process has failed in a way that no retry can fix
+     * @param polled whether the message must be offered again with backoff, because no event subscription can wake it
+     */
+    record Undelivered(
+            Reason reason,
+            ErrorText error,
+            @Nullable MatchKeys awaited,
+            boolean receiverPending,
+            boolean holdsUpOthers,
+            boolean permanent,
+            boolean polled)
+            implements Outcome {
+
+        Undelivered withHint(String hint) {
+            ErrorText text = reason == Reason.UNREADABLE ? error.withDetails(hint) : error.withSuffix(". " + hint);
+            return new Undelivered(reason, text, awaited, receiverPending, holdsUpOthers, permanent, polled);
+        }
+    }
+
+    /**
+     * Returns the outcome of an undelivered message that a new receiver would not wake, such as an unreadable message.
+     */
+    static Undelivered undelivered(Reason reason, ErrorText error) {
+        return undelivered(reason, error, null);
+    }
+
+    static Undelivered undelivered(Reason reason, ErrorText error, @Nullable MatchKeys awaited) {
+        return new Undelivered(
+                reason,
+                error,
+                awaited,
+                /* receiverPending= */ false,
+                /* holdsUpOthers= */ false,
+                /* permanent= */ false,
+                /* polled= */ false);
+    }
+
+    static Undelivered requestNotSent(String summary, MatchKeys awaited) {
+        return new Undelivered(
+                Reason.NO_MATCH,
+                ErrorText.of(summary),
+                awaited,
+                /* receiverPending= */ true,
+                /* holdsUpOthers= */ false,
+                /* permanent= */ false,
+                /* polled= */ false);
+    }
+
+    static Undelivered suspended(String summary, MatchKeys awaited, boolean holdsUpOthers) {
+        return new Undelivered(
+                Reason.SUSPENDED,
+                ErrorText.of(summary),
+                awaited,
+                /* receiverPending= */ false,
+                holdsUpOthers,
+                /* permanent= */ false,
+                /* polled= */ false);
+    }
+
+    /** Returns the outcome of a message for which the application's look-up has found no receiver. */
+    static Undelivered polled(String summary) {
+        return new Undelivered(
+                Reason.NO_MATCH,
+                ErrorText.of(summary),
+                /* awaited= */ null,
+                /* receiverPending= */ false,
+                /* holdsUpOthers= */ false,
+                /* permanent= */ false,
+                /* polled= */ true);
+    }
+
+    static Undelivered failedPermanently(ErrorText error) {
+        return new Undelivered(
+                Reason.PROCESS_FAILED,
+                error,
+                /* awaited= */ null,
+                /* receiverPending= */ false,
+                /* holdsUpOthers= */ false,
+                /* permanent= */ true,
+                /* polled= */ false);
+    }
+
+    /**
+     * Returns the outcome of a message that no event subscription matches.
+     *
+     * @param what describes the missing subscription, such as {@code event orderDone}
+     */
+    static Undelivered noMatch(String what, @Nullable MatchKeys awaited) {
+        return undelivered(Reason.NO_MATCH, ErrorText.of("No subscription for " + what + " that matches"), awaited);
+    }
+
+    /** Returns the outcome of a message that was not read into events. */
+    static Undelivered withoutEvents(ReadResult reading) {
+        if (reading instanceof ReadResult.UnknownEvent unknown) {
+            return unknownEvent(unknown.eventKey(), unknown.tenantId());
+        } else if (reading instanceof ReadResult.Unreadable unreadable) {
+            return undelivered(Reason.UNREADABLE, unreadable.problem());
+        }
+        return undelivered(Reason.FILTERED, ErrorText.of(""));
+    }
+
+    /** Returns the outcome of a message whose event has no definition yet. */
+    static Undelivered unknownEvent(String eventKey, String tenantId) {
+        return undelivered(
+                Reason.NO_EVENT_DEFINITION,
+                ErrorText.of(
+                        "The event registry has no event definition with key " + eventKey + Texts.inTenant(tenantId)),
+                new MatchKeys(eventKey, Set.of(MatchKeys.ANY)));
+    }
+}

@@ -1,7 +1,0 @@
-/**
- * Reads the deployed models, events and channels, and runs the model check on them.
- */
-@NullMarked
-package io.github.flowablepubsub.deployments;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,13 @@
+package io.github.flowablepubsub.engine.timers;
+
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.operations.HeldTimer.Cause;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a timer must not fire yet.
+ *
+ * @param channel null while the node does not know its channels
+ * @param row an inbox row; the hold lasts at least as long as that row is open. Null if the channel's state is the cause
+ */
+record Hold(Cause cause, @Nullable ChannelId channel, @Nullable Long row) {}

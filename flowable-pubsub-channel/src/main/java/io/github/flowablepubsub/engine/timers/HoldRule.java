@@ -1,0 +1,120 @@
+package io.github.flowablepubsub.engine.timers;
+
+import com.google.common.collect.Iterables;
+import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.model.definitions.StoredProcesses;
+import io.github.flowablepubsub.operations.HeldTimer.Cause;
+import io.github.flowablepubsub.operations.instances.Definitions;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.TimerMapper.Timer;
+import io.github.flowablepubsub.store.TimerMapper.Token;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
+import org.flowable.engine.impl.util.CommandContextUtil;
+
+/** Decides whether a timer is held. Valid for one transaction. */
+final class HoldRule {
+
+    private static final int ROWS_PER_QUERY = 500;
+
+    private final InboxSession session;
+    private final ChannelRegistry channels;
+    private final Intake intake;
+    private final Intake.Facts facts;
+    private final Definitions definitions = new Definitions();
+
+    HoldRule(InboxSession session, ChannelRegistry channels, Intake intake) {
+        this.session = session;
+        this.channels = channels;
+        this.intake = intake;
+        this.facts = intake.new Facts(session);
+    }
+
+    /** Returns why the timer of this execution must not fire yet; empty if it may. */
+    Optional<Hold> hold(String execution, Instant due) {
+        if (!channels.isLoaded()) {
+            return intake.isStartingOrStopping() && !waits(execution).isEmpty()
+                    ? Optional.of(new Hold(Cause.BACKLOG, null, null))
+                    : Optional.empty();
+        }
+        List<Token> waits = channels.all().isEmpty() ? List.of() : waits(execution);
+        // The inbox is read last, so that a message which is being stored is seen in one place or the other.
+        return channels.all().stream()
+                .filter(channel -> waits.stream().anyMatch(wait -> serves(channel, wait)))
+                .flatMap(channel -> facts.hold(channel, due).stream())
+                .findFirst()
+                .or(() -> timelyMessage(waits, due));
+    }
+
+    /** Applies only the part of the rule that concerns the inbox. */
+    Optional<Hold> timelyMessage(String execution, Instant due) {
+        return timelyMessage(waits(execution), due);
+    }
+
+    private Optional<Hold> timelyMessage(List<Token> waits, Instant due) {
+        for (Token wait : waits) {
+            for (RegisteredChannel channel : channels.all()) {
+                Optional<Hold> hold = serves(channel, wait)
+                        ? new TimelyMessages(session, definitions, channel, wait, due).find()
+                        : Optional.empty();
+                if (hold.isPresent()) {
+                    return hold;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns those of the known holds, by job id, whose cause still applies. Unlike {@link #hold}, it runs no query for
+     * each timer, because thousands may be held for hours.
+     */
+    Map<String, Hold> lasting(List<Timer> timers, Map<String, Hold> known) {
+        List<Long> rows =
+                known.values().stream().map(Hold::row).filter(Objects::nonNull).toList();
+        Set<Long> open = new HashSet<>();
+        Iterables.partition(rows, ROWS_PER_QUERY)
+                .forEach(some -> open.addAll(session.timers().stillOpen(some)));
+        Map<String, Hold> lasting = new HashMap<>();
+        for (Timer timer : timers) {
+            Hold hold = known.get(timer.job());
+            if (hold != null && hold.channel() != null) {
+                channels.find(hold.channel())
+                        .flatMap(channel ->
+                                open.contains(hold.row()) ? Optional.of(hold) : facts.hold(channel, timer.due()))
+                        .ifPresent(still -> lasting.put(timer.job(), still));
+            }
+        }
+        return lasting;
+    }
+
+    private List<Token> waits(String execution) {
+        ExecutionEntity timer = CommandContextUtil.getExecutionEntityManager().findById(execution);
+        return timer == null ? List.of() : InterruptedWaits.of(timer, definitions, session.timers());
+    }
+
+    /** Returns whether the channel may bring the wait's event or BPMN message. What a look-up serves is not known. */
+    private static boolean serves(RegisteredChannel channel, Token wait) {
+        var target = channel.config().correlation();
+        String type = Objects.requireNonNull(wait.eventType());
+        if (!channel.isMeantFor(wait.tenant())) {
+            return false;
+        } else if (!type.equals("message")) {
+            return channel.config().mayBring(type);
+        }
+        return target != null
+                && wait.messageName() != null
+                && target.messages().contains(wait.messageName())
+                && StoredProcesses.definition(wait.definition())
+                        .filter(process -> process.getKey().equals(target.processDefinitionKey()))
+                        .isPresent();
+    }
+}

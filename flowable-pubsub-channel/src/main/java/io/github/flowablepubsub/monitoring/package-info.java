@@ -1,7 +1,0 @@
-/**
- * Checks the instances periodically, and keeps the results for health, metrics and the console.
- */
-@NullMarked
-package io.github.flowablepubsub.monitoring;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,102 @@
+package io.github.flowablepubsub.support.version;
+
+import io.github.flowablepubsub.Internal;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.ibatis.reflection.Reflector;
+import org.apache.ibatis.reflection.invoker.Invoker;
+import org.flowable.common.engine.impl.interceptor.Command;
+import org.flowable.engine.impl.cmd.TriggerCmd;
+import org.flowable.job.api.Job;
+import org.flowable.job.service.impl.cmd.LockExclusiveJobCmd;
+import org.flowable.variable.service.impl.types.EntityManagerSessionImpl;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the fields of Flowable's classes that have no getter. Neither the compiler nor the linkage check notices when
+ * such a field is renamed, so {@code FlowableFieldsTest} resolves each on every supported Flowable version.
+ */
+@Internal
+public final class FlowableFields {
+
+    /** The fields that this class reads. */
+    enum Field {
+        EXECUTION_ID("executionId"),
+        PROCESS_INSTANCE_ID("processInstanceId"),
+        TASK_ID("taskId"),
+        ASYNC("async"),
+        HANDLE_TRANSACTIONS("handleTransactions"),
+        CLOSE_ENTITY_MANAGER("closeEntityManager"),
+        JOB("job");
+
+        final String fieldName;
+
+        Field(String fieldName) {
+            this.fieldName = fieldName;
+        }
+    }
+
+    private FlowableFields() {}
+
+    /** Returns the id of the execution that the command triggers, or null if the caller has passed none. */
+    public static @Nullable String triggeredExecutionId(TriggerCmd command) {
+        return (String) Fields.of(command).getValue(Field.EXECUTION_ID.fieldName);
+    }
+
+    /** Returns whether the command comes from {@code triggerAsync}. */
+    public static boolean isAsync(TriggerCmd command) {
+        return flag(command, Field.ASYNC);
+    }
+
+    /** Returns the id of the execution that the command names, if it names one. */
+    public static Optional<String> executionId(Command<?> command) {
+        return optionalId(command, Field.EXECUTION_ID);
+    }
+
+    /** Returns the id of the process instance that the command names, if it names one. */
+    public static Optional<String> processInstanceId(Command<?> command) {
+        return optionalId(command, Field.PROCESS_INSTANCE_ID);
+    }
+
+    /** Returns the id of the task that the command names, if it names one. */
+    public static Optional<String> taskId(Command<?> command) {
+        return optionalId(command, Field.TASK_ID);
+    }
+
+    /** Returns whether the session begins and ends its entity manager's transaction. */
+    public static boolean handlesTransactions(EntityManagerSessionImpl session) {
+        return flag(session, Field.HANDLE_TRANSACTIONS);
+    }
+
+    /** Returns whether closing the session closes its entity manager. */
+    public static boolean closesEntityManager(EntityManagerSessionImpl session) {
+        return flag(session, Field.CLOSE_ENTITY_MANAGER);
+    }
+
+    /**
+     * Returns a function that reads a lock command's job. The field is resolved now, so that a missing field fails the
+     * start-up instead of each of the application's exclusive jobs.
+     */
+    public static Function<LockExclusiveJobCmd, Job> lockedJobReader() {
+        Invoker field = new Reflector(LockExclusiveJobCmd.class).getGetInvoker(Field.JOB.fieldName);
+        return command -> {
+            try {
+                return (Job) field.invoke(command, new Object[0]);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("Can't read the job of Flowable's LockExclusiveJobCmd", e);
+            }
+        };
+    }
+
+    private static boolean flag(Object owner, Field field) {
+        return (boolean) Fields.of(owner).getValue(field.fieldName);
+    }
+
+    /** Most commands lack the field, so only the test can tell that Flowable has renamed it. */
+    private static Optional<String> optionalId(Command<?> command, Field field) {
+        var fields = Fields.of(command);
+        return fields.hasGetter(field.fieldName) && fields.getValue(field.fieldName) instanceof String id
+                ? Optional.of(id)
+                : Optional.empty();
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * Searches for the instances and messages of one key, and merges their history into a timeline. Also finds keys that
- * are spelled differently, and lists an instance's variables.
- */
-@NullMarked
-package io.github.flowablepubsub.timeline;
-
-import org.jspecify.annotations.NullMarked;

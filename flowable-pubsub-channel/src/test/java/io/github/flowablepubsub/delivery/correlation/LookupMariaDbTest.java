@@ -1,0 +1,13 @@
+package io.github.flowablepubsub.delivery.correlation;
+
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+
+@Tag("extended")
+@Tag("mariadb")
+class LookupMariaDbTest extends LookupContract {
+
+    LookupMariaDbTest() {
+        super(TestDatabase.MARIADB);
+    }
+}

@@ -1,0 +1,382 @@
+package io.github.flowablepubsub.engine.timers;
+
+import static io.github.flowablepubsub.engine.timers.Deadlines.HELD;
+import static io.github.flowablepubsub.engine.timers.Deadlines.TIMER;
+import static io.github.flowablepubsub.engine.timers.Deadlines.boundary;
+import static io.github.flowablepubsub.engine.timers.Deadlines.receive;
+import static io.github.flowablepubsub.engine.timers.Deadlines.withDeadline;
+import static io.github.flowablepubsub.inbox.ChannelPause.Scope.CONSUMPTION;
+import static io.github.flowablepubsub.inbox.ChannelPause.Scope.DELIVERY;
+import static io.github.flowablepubsub.lab.Lab.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.engine.TestKitAccess;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.operations.HeldTimer;
+import io.github.flowablepubsub.operations.HeldTimer.Cause;
+import io.github.flowablepubsub.subscriber.ConsumerStatus.State;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import org.flowable.common.engine.impl.runtime.Clock;
+import org.flowable.engine.ManagementService;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.job.api.Job;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Lets deadlines pass while their orders' payments are in Pub/Sub or in the inbox. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class TimerHoldContract {
+
+    private static final String PAID = Models.userTask("paid");
+
+    private final Set<String> failing = ConcurrentHashMap.newKeySet();
+    private final Map<String, CountDownLatch> slow = new ConcurrentHashMap<>();
+    private final Set<String> begun = ConcurrentHashMap.newKeySet();
+    private Lab lab;
+    private Deadlines orders;
+    private ManagementService jobs;
+
+    abstract TestDatabase kind();
+
+    @BeforeAll
+    void start() {
+        JavaDelegate book = execution -> {
+            String order = (String) execution.getVariable("auftragId");
+            begun.add(order);
+            if (failing.contains(order)) {
+                throw new IllegalStateException("Billing is down");
+            }
+            Uninterruptibles.awaitUninterruptibly(slow.getOrDefault(order, new CountDownLatch(0)));
+        };
+        lab = Lab.start(kind().create(), Map.of("book", book), settings -> settings, Deadlines::pollOften);
+        orders = new Deadlines(lab);
+        jobs = lab.node.engine.getManagementService();
+        orders.deploy("payment", "{}");
+        lab.node.deployProcess(
+                Models.definitions("booked", withDeadline(receive("payment"), Models.service("book", "book"), PAID)));
+    }
+
+    @AfterAll
+    void stop() {
+        slow.values().forEach(CountDownLatch::countDown);
+        lab.close();
+    }
+
+    @Test
+    void anOpenMessageHoldsOnlyTheTimerOfItsOwnWaitAndOnlyIfItCameInTime() {
+        orders.pause("payment", DELIVERY);
+        String timely = lab.startOrder("payment", "timely");
+        String late = lab.startOrder("payment", "late");
+        String unpaid = lab.startOrder("payment", "unpaid");
+        long row = lab.inbox
+                .messageInState(orders.pay("payment", "timely"), "OPEN")
+                .id();
+        Date deadline = Date.from(Instant.now().plusMillis(2));
+        eventually(
+                "the deadline to pass",
+                () -> System.currentTimeMillis() > deadline.toInstant().toEpochMilli() + 1);
+        lab.inbox.messageInState(orders.pay("payment", "late"), "OPEN");
+        TestKitAccess kit = new TestKitAccess(lab.node.pubsub);
+        assertThat(kit.holdsTimer(timerOf(timely))).isTrue();
+        assertThat(kit.holdsTimer(timerOf(unpaid))).isFalse();
+
+        Deadlines.dueAt(lab.node, deadline, timely, late, unpaid);
+
+        HeldTimer held = orders.awaitHeld(timely, Cause.MESSAGE);
+        assertThat(held)
+                .isEqualTo(new HeldTimer(
+                        held.job(),
+                        timely,
+                        "deadline",
+                        "14 days",
+                        deadline.toInstant(),
+                        Cause.MESSAGE,
+                        "payment",
+                        row));
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        assertThat(orders.outcome(late)).containsExactly("cancelled");
+        assertThat(lab.database.count("ACT_RU_EXECUTION", "LOCK_TIME_ is not null and ID_ = '" + timely + "'"))
+                .isZero();
+        orders.resume("payment");
+        assertThat(orders.outcome(timely)).containsExactly("paid");
+    }
+
+    @Test
+    void aPauseOfConsumptionHoldsAllTimersUntilTheBacklogIsStored() {
+        String paid = lab.startOrder("payment", "paidInPause");
+        String unpaid = lab.startOrder("payment", "unpaidInPause");
+        orders.pause("payment", CONSUMPTION);
+        orders.awaitConsumer("payment", State.PAUSED);
+        orders.pay("payment", "paidInPause");
+        orders.pass(paid, unpaid);
+        orders.awaitHeld(paid, Cause.PAUSE);
+        orders.awaitHeld(unpaid, Cause.PAUSE);
+
+        // An hour later, the holds have been extended, and are no late jobs.
+        Clock clock = lab.node.engine.getProcessEngineConfiguration().getClock();
+        Instant later = Instant.now().plus(Duration.ofHours(1));
+        clock.setCurrentTime(Date.from(later));
+        try {
+            eventually("the holds to be extended", () -> {
+                HeldTimer.Summary summary = lab.node.pubsub.heldTimers();
+                return summary.count() == 2 && summary.age().toMinutes() >= 59;
+            });
+            eventually(
+                    "no job to be pending",
+                    () -> lab.node.pubsub.inbox().search(unpaid).pendingJobs().isEmpty());
+            assertThat(lab.node.pubsub.inbox().lateJobs(10).groups()).isEmpty();
+            assertThat(jobs.createJobQuery()
+                            .processInstanceId(unpaid)
+                            .singleResult()
+                            .getRetries())
+                    .isEqualTo(3);
+        } finally {
+            clock.reset();
+        }
+
+        orders.resume("payment");
+        assertThat(orders.outcome(paid)).containsExactly("paid");
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        eventually("no timer to be held", () -> lab.node.pubsub.heldTimers().equals(HeldTimer.Summary.NONE));
+    }
+
+    @Test
+    void everyKindOfInterruptingTimerIsHeldAndNoOther() {
+        String wait = receive("payment");
+        String inner = "<startEvent id=\"s\"/>" + wait + "<endEvent id=\"e\"/>" + Models.flow("s", "wait")
+                + Models.flow("wait", "e");
+        lab.node.deployProcess(Models.chain("child", wait));
+        Map<String, String> held = new LinkedHashMap<>();
+        held.put(
+                "subProcess",
+                Models.chainOf("<subProcess id=\"sub\">" + inner + "</subProcess>", PAID) + boundary("sub", true));
+        held.put(
+                "call",
+                withDeadline(
+                        "<callActivity id=\"wait\" calledElement=\"child\" flowable:inheritVariables=\"true\"/>",
+                        PAID));
+        held.put(
+                "eventSubProcess",
+                Models.chainOf("<subProcess id=\"sub\">" + inner + eventSubProcess(true) + "</subProcess>", PAID));
+        held.put(
+                "gateway",
+                Models.chainOf("<eventBasedGateway id=\"race\"/>", Models.catchEvent("wait", "payment"), PAID)
+                        + catchTimer("race"));
+        held.put(
+                "cycle",
+                withDeadline(wait, PAID)
+                        .replace("timeDuration>P1D", "timeCycle>R3/P1D")
+                        .replace("/timeDuration", "/timeCycle"));
+        held.put("computedKey", withDeadline(wait.replace("${auftragId}", "${'computed'.concat('Key')}"), PAID));
+        Map<String, String> fired = new LinkedHashMap<>();
+        fired.put("reminder", Models.chainOf(wait, PAID) + boundary("wait", false));
+        fired.put("remindingSubProcess", Models.chainOf(wait, PAID) + eventSubProcess(false));
+        fired.put("delay", Models.chainOf("<parallelGateway id=\"fork\"/>", wait, PAID) + catchTimer("fork"));
+        fired.put(
+                "otherBranch",
+                Models.chainOf("<parallelGateway id=\"fork\"/>", wait, PAID)
+                        + Models.userTask("review")
+                        + Models.flow("fork", "review")
+                        + boundary("review", true));
+        orders.pause("payment", DELIVERY);
+
+        List<String> waiting = payAndPass(held);
+        List<String> reminded = payAndPass(fired);
+
+        waiting.forEach(instance -> orders.awaitHeld(instance, Cause.MESSAGE));
+        reminded.forEach(instance -> assertThat(orders.outcome(instance)).containsExactly("cancelled"));
+        orders.resume("payment");
+        waiting.forEach(instance -> assertThat(orders.outcome(instance)).containsExactly("paid"));
+        eventually("all holds to end", () -> lab.database.count("ACT_RU_JOB", HELD) == 0);
+    }
+
+    private List<String> payAndPass(Map<String, String> models) {
+        return models.entrySet().stream()
+                .map(model -> {
+                    lab.node.deployProcess(Models.definitions(model.getKey(), model.getValue()));
+                    String instance = lab.startOrder(model.getKey(), model.getKey());
+                    lab.inbox.messageInState(orders.pay("payment", model.getKey()), "OPEN");
+                    orders.pass(instance);
+                    return instance;
+                })
+                .toList();
+    }
+
+    private static String eventSubProcess(boolean interrupting) {
+        return "<subProcess id=\"timeout\" triggeredByEvent=\"true\"><startEvent id=\"deadline\" isInterrupting=\""
+                + interrupting + "\">" + TIMER + "</startEvent>" + Models.userTask("cancelled")
+                + Models.flow("deadline", "cancelled") + "</subProcess>";
+    }
+
+    private static String catchTimer(String after) {
+        return "<intermediateCatchEvent id=\"deadline\">" + TIMER + "</intermediateCatchEvent>"
+                + Models.userTask("cancelled") + Models.flow(after, "deadline") + Models.flow("deadline", "cancelled");
+    }
+
+    @Test
+    void aWaitMayUseOnlySomeOfItsEventsParameters() {
+        orders.deployChannel(
+                "transfer",
+                "{}",
+                event -> "{\"key\": \"transfer\", \"name\": \"Transfer\", \"payload\": ["
+                        + "{\"name\": \"auftragId\", \"type\": \"string\", \"correlationParameter\": true},"
+                        + "{\"name\": \"bank\", \"type\": \"string\", \"correlationParameter\": true}]}");
+        lab.node.deployProcess(Models.definitions("transfer", withDeadline(receive("transfer"), PAID)));
+        assertOnlyThePaidOrderIsHeld("transfer", "a,b=1", "{\"auftragId\": \"a,b=1\", \"bank\": \"x\"}");
+    }
+
+    @Test
+    void aPlainBpmnMessageHoldsItsTimer() {
+        lab.messageChannel("plain", "plain", "{}");
+        lab.deployWithMessage(
+                "plain",
+                Models.chainOf("<eventBasedGateway id=\"race\"/>", Models.catchMessage("wait"), PAID)
+                        + catchTimer("race"));
+        assertOnlyThePaidOrderIsHeld("plain", "plainOrder", Models.completion("plainOrder", 1));
+    }
+
+    private void assertOnlyThePaidOrderIsHeld(String name, String key, String body) {
+        orders.awaitConsumer(name, State.RUNNING);
+        orders.pause(name, DELIVERY);
+        String paid = lab.startOrder(name, key);
+        String unpaid = lab.startOrder(name, key + "2");
+        lab.inbox.messageInState(lab.publish(name, body), "OPEN");
+        orders.pass(paid, unpaid);
+
+        orders.awaitHeld(paid, Cause.MESSAGE);
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        orders.resume(name);
+        assertThat(orders.outcome(paid)).containsExactly("paid");
+    }
+
+    @Test
+    void aMessageHoldsNoTimerOfAnotherTenant() {
+        lab.server.createTopic("shared");
+        lab.server.createSubscription("shared-sub", "shared");
+        String model = Models.definitions("shop", withDeadline(receive("shared"), PAID));
+        Map<String, String> instances = new LinkedHashMap<>();
+        for (String tenant : List.of("north", "south")) {
+            lab.node
+                    .events()
+                    .createDeployment()
+                    .tenantId(tenant)
+                    .addString("shared.event", Models.event("shared"))
+                    .deploy();
+            lab.node
+                    .engine
+                    .getRepositoryService()
+                    .createDeployment()
+                    .tenantId(tenant)
+                    .addString("shop.bpmn20.xml", model)
+                    .deploy();
+            instances.put(
+                    tenant,
+                    lab.node
+                            .engine
+                            .getRuntimeService()
+                            .startProcessInstanceByKeyAndTenantId("shop", Map.of("auftragId", "4711"), tenant)
+                            .getId());
+        }
+        lab.node.deployEvents(Map.of(
+                "shared.channel",
+                Models.channel(
+                        "shared",
+                        "shared-sub",
+                        "{}",
+                        "{\"fixedValue\": \"shared\"}",
+                        ", \"tenantIdAttribute\": \"tenant\"")));
+        orders.awaitConsumer("shared", State.RUNNING);
+        orders.pause("shared", DELIVERY);
+        lab.inbox.messageInState(
+                lab.publish("shared", ByteString.copyFromUtf8(Models.completion("4711", 1)), Map.of("tenant", "north")),
+                "OPEN");
+
+        orders.pass(instances.get("north"), instances.get("south"));
+
+        orders.awaitHeld(instances.get("north"), Cause.MESSAGE);
+        assertThat(orders.outcome(instances.get("south"))).containsExactly("cancelled");
+        orders.resume("shared");
+        assertThat(orders.outcome(instances.get("north"))).containsExactly("paid");
+    }
+
+    @Test
+    void aFailingMessageHoldsItsTimerUntilItIsDeliveredOrDiscarded() {
+        failing.addAll(List.of("recovers", "hopeless"));
+        String recovers = lab.startOrder("booked", "recovers");
+        String hopeless = lab.startOrder("booked", "hopeless");
+        orders.pay("payment", "recovers");
+        String message = orders.pay("payment", "hopeless");
+        eventually("both steps to fail", () -> begun.containsAll(failing));
+        orders.pass(recovers, hopeless);
+        orders.awaitHeld(recovers, Cause.MESSAGE);
+        orders.awaitHeld(hopeless, Cause.MESSAGE);
+
+        failing.remove("recovers");
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'DISCARDED' where MESSAGE_ID_ = '" + message + "'");
+
+        assertThat(orders.outcome(recovers)).containsExactly("paid");
+        assertThat(orders.outcome(hopeless)).containsExactly("cancelled");
+    }
+
+    @Test
+    void aTimerThatIsFiredByHandIsNotHeld() {
+        orders.pause("payment", DELIVERY);
+        String early = lab.startOrder("payment", "firedEarly");
+        String held = lab.startOrder("payment", "firedInHold");
+        lab.inbox.messageInState(orders.pay("payment", "firedEarly"), "OPEN");
+        lab.inbox.messageInState(orders.pay("payment", "firedInHold"), "OPEN");
+        orders.pass(held);
+
+        jobs.moveTimerToExecutableJob(timerOf(early));
+        jobs.executeJob(orders.awaitHeld(held, Cause.MESSAGE).job());
+
+        assertThat(orders.outcome(early)).containsExactly("cancelled");
+        assertThat(orders.outcome(held)).containsExactly("cancelled");
+        orders.resume("payment");
+    }
+
+    @Test
+    void withAckAfterCorrelationAnyPauseAndBusyWorkersHoldButAFailingMessageDoesNot() {
+        orders.deployChannel("direct", "{\"ack\": \"afterCorrelation\"}", event -> event);
+        lab.node.deployProcess(
+                Models.definitions("direct", withDeadline(receive("direct"), Models.service("book", "book"), PAID)));
+        String paid = lab.startOrder("direct", "directPaid");
+        String unpaid = lab.startOrder("direct", "directUnpaid");
+        lab.startOrder("direct", "directFailing");
+        lab.startOrder("direct", "directSlow");
+        failing.add("directFailing");
+        slow.put("directSlow", new CountDownLatch(1));
+        orders.pause("direct", DELIVERY);
+        orders.awaitConsumer("direct", State.PAUSED);
+        List.of("directSlow", "directPaid", "directFailing").forEach(order -> orders.pay("direct", order));
+        orders.pass(paid, unpaid);
+        orders.awaitHeld(paid, Cause.PAUSE);
+
+        orders.resume("direct");
+        assertThat(orders.outcome(paid)).containsExactly("paid");
+        orders.awaitHeld(unpaid, Cause.BACKLOG);
+        slow.get("directSlow").countDown();
+
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        failing.remove("directFailing");
+    }
+
+    private String timerOf(String instance) {
+        Job timer = jobs.createTimerJobQuery().processInstanceId(instance).singleResult();
+        return timer.getId();
+    }
+}

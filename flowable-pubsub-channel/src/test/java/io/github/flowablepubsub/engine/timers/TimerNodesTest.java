@@ -1,0 +1,202 @@
+package io.github.flowablepubsub.engine.timers;
+
+import static io.github.flowablepubsub.engine.timers.Deadlines.HELD;
+import static io.github.flowablepubsub.engine.timers.Deadlines.withDeadline;
+import static io.github.flowablepubsub.inbox.ChannelPause.Scope.CONSUMPTION;
+import static io.github.flowablepubsub.lab.Lab.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.api.gax.core.CredentialsProvider;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.connection.PubSubConnection;
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.operations.HeldTimer.Cause;
+import io.github.flowablepubsub.subscriber.ConsumerStatus;
+import io.github.flowablepubsub.subscriber.ConsumerStatus.State;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.apache.ibatis.executor.Executor;
+import org.apache.ibatis.mapping.MappedStatement;
+import org.apache.ibatis.plugin.Interceptor;
+import org.apache.ibatis.plugin.Intercepts;
+import org.apache.ibatis.plugin.Invocation;
+import org.apache.ibatis.plugin.Signature;
+import org.apache.ibatis.session.ResultHandler;
+import org.apache.ibatis.session.RowBounds;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Holds timers across a start, on a node that does not consume, and not at the cost of other processes. */
+@Tag("extended")
+@Tag("slow")
+@Tag("spring-boot")
+class TimerNodesTest {
+
+    private Lab lab;
+    private Deadlines orders;
+
+    @BeforeEach
+    void start() {
+        lab = Lab.start(TestDatabase.POSTGRES.create(), Map.of(), settings -> settings, Deadlines::pollOften);
+        orders = new Deadlines(lab);
+        orders.deploy("payment", "{}");
+    }
+
+    @AfterEach
+    void stop() {
+        lab.close();
+    }
+
+    @Test
+    void aStartingNodeCancelsOnlyTheUnpaidOrders() {
+        List<String> paid = IntStream.range(0, 30)
+                .mapToObj(order -> lab.startOrder("payment", "paid" + order))
+                .toList();
+        String unpaid = lab.startOrder("payment", "unpaid");
+        stopExecutor();
+        lab.node.pubsub.stop();
+        IntStream.range(0, 30).forEach(order -> orders.pay("payment", "paid" + order));
+        orders.pass(paid.toArray(String[]::new));
+        orders.pass(unpaid);
+
+        try (Node restarted = lab.anotherNode()) {
+            assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+            assertThat(paid.stream().flatMap(order -> orders.outcome(order).stream()))
+                    .containsOnly("paid");
+            assertThat(restarted.pubsub.isRunning()).isTrue();
+        }
+    }
+
+    @Test
+    void aNodeWhoseExecutorRunsBeforeThePluginHoldsItsTimers() {
+        String paid = lab.startOrder("payment", "paid");
+        stopExecutor();
+        lab.node.pubsub.stop();
+
+        try (Node starting = Node.start(
+                lab.database, Node.settings(lab.server.endpoint()).setAutoStart(false), Deadlines::pollOften)) {
+            starting.pubsub.stop(); // Spring Boot starts the plugin with the context
+            orders.pay("payment", "paid");
+            orders.pass(paid);
+            orders.awaitHeld(paid, Cause.BACKLOG);
+            starting.pubsub.start();
+            assertThat(orders.outcome(paid)).containsExactly("paid");
+        }
+    }
+
+    @Test
+    void aNodeThatOnlyRunsJobsKnowsOfPausesAndOfAnotherNodesBacklog() {
+        String paid = lab.startOrder("payment", "paid");
+        String unpaid = lab.startOrder("payment", "unpaid");
+        stopExecutor();
+        orders.pause("payment", CONSUMPTION);
+        orders.awaitConsumer("payment", State.PAUSED);
+        String payment = orders.pay("payment", "paid");
+        orders.pass(paid, unpaid);
+
+        try (Node jobsOnly = Node.start(
+                lab.database, Node.settings(lab.server.endpoint()).setSubscriberEnabled(false), Deadlines::pollOften)) {
+            eventually(
+                    "both timers to be held", () -> jobsOnly.pubsub.heldTimers().count() == 2);
+            orders.resume("payment");
+            assertThat(orders.outcome(paid)).containsExactly("paid");
+
+            // The payment's row stands for a backlog that is still arriving, beyond the time that a resumption gets.
+            String arriving =
+                    "update FLW_PUBSUB_INBOX set RECEIVED_AT_ = now() + interval '1 hour' where MESSAGE_ID_ = '"
+                            + payment + "'";
+            lab.inbox.sql(arriving);
+            await().during(Duration.ofSeconds(14))
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> lab.database.count("ACT_RU_JOB", HELD) == 1);
+            lab.inbox.sql(arriving.replace("+", "-"));
+            assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        }
+    }
+
+    @Test
+    void aChannelThatCannotReachPubSubHoldsNoTimer() {
+        String unpaid = lab.startOrder("payment", "unpaid");
+        lab.server.deleteSubscription("payment-sub");
+        orders.awaitConsumer("payment", State.CONNECTING);
+
+        orders.pass(unpaid);
+
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+    }
+
+    @Test
+    void aChannelWhoseCredentialsKeepFailingSlowlyHoldsNoTimerForLong() {
+        String unpaid = lab.startOrder("payment", "unpaid");
+        stopExecutor();
+        orders.pass(unpaid);
+        CredentialsProvider vault = () -> {
+            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(2500));
+            throw new IOException("The vault does not answer");
+        };
+        var connection = new PubSubConnection("sample", null, lab.server.endpoint(), vault);
+
+        try (Node cutOff = Node.start(
+                lab.database, Node.settings(lab.server.endpoint()).setConnection(connection), Deadlines::pollOften)) {
+            assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+            assertThat(cutOff.pubsub.consumers()).noneMatch(ConsumerStatus::isUp);
+        }
+    }
+
+    @Test
+    void aTimerThatEndsNoneOfOurWaitsCostsAtMostOneQuery() {
+        List<String> queries = new CopyOnWriteArrayList<>();
+        ((ProcessEngineConfigurationImpl) lab.node.engine.getProcessEngineConfiguration())
+                .getSqlSessionFactory()
+                .getConfiguration()
+                .addInterceptor(new JobQueries(queries));
+        lab.node.deployProcess(Models.definitions("review", withDeadline(Models.userTask("wait"))));
+        lab.node.deployProcess(Models.definitions("foreign", withDeadline(Deadlines.receive("fromKafka"))));
+        orders.pause("payment", CONSUMPTION);
+
+        String review = lab.startOrder("review", "1");
+        orders.pass(review);
+        assertThat(orders.outcome(review)).containsExactly("cancelled");
+        assertThat(queries).isEmpty();
+
+        String foreign = lab.startOrder("foreign", "2");
+        orders.pass(foreign);
+        assertThat(orders.outcome(foreign)).containsExactly("cancelled");
+        assertThat(queries).containsExactly("io.github.flowablepubsub.store.TimerMapper.tokens");
+    }
+
+    private void stopExecutor() {
+        lab.node.engine.getProcessEngineConfiguration().getAsyncExecutor().shutdown();
+    }
+
+    /** Records the plugin's queries on threads that run a job. */
+    @Intercepts(
+            @Signature(
+                    type = Executor.class,
+                    method = "query",
+                    args = {MappedStatement.class, Object.class, RowBounds.class, ResultHandler.class}))
+    private record JobQueries(List<String> queries) implements Interceptor {
+        @Override
+        public Object intercept(Invocation invocation) throws Throwable {
+            String id = ((MappedStatement) invocation.getArgs()[0]).getId();
+            boolean inJob = StackWalker.getInstance()
+                    .walk(frames ->
+                            frames.anyMatch(frame -> frame.getClassName().endsWith(".ExecuteAsyncRunnable")));
+            if (inJob && id.startsWith("io.github.flowablepubsub.")) {
+                queries.add(id);
+            }
+            return invocation.proceed();
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.github.flowablepubsub.engine.timers;
+
+import static io.github.flowablepubsub.engine.timers.Deadlines.TIMER;
+import static io.github.flowablepubsub.engine.timers.Deadlines.receive;
+import static io.github.flowablepubsub.lab.Lab.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.flowablepubsub.lab.Lab;
+import io.github.flowablepubsub.lab.LogLines;
+import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import org.flowable.common.engine.impl.cfg.CommandExecutorImpl;
+import org.flowable.common.engine.impl.interceptor.AbstractCommandInterceptor;
+import org.flowable.common.engine.impl.interceptor.Command;
+import org.flowable.common.engine.impl.interceptor.CommandConfig;
+import org.flowable.common.engine.impl.interceptor.CommandExecutor;
+import org.flowable.common.engine.impl.interceptor.CommandInterceptor;
+import org.flowable.engine.ManagementService;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.job.service.impl.cmd.MoveTimerJobsToExecutableJobsCmd;
+import org.flowable.job.service.impl.cmd.UnlockTimerJobsCmd;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Lets deliveries collide with the executor's work on timers, at chosen points. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class TimerRacesContract {
+
+    /** Orders to pay, one each time that the executor is about to write its batch of timers. */
+    private final Queue<String> payDuringBatch = new ConcurrentLinkedQueue<>();
+
+    private final AtomicReference<Runnable> duringStep = new AtomicReference<>();
+    private Lab lab;
+    private Deadlines orders;
+
+    abstract TestDatabase kind();
+
+    @BeforeAll
+    void start() {
+        JavaDelegate step = execution -> {
+            Runnable once = duringStep.getAndSet(null);
+            if (once != null) {
+                CompletableFuture.runAsync(once).join();
+            }
+        };
+        lab = Lab.start(kind().create(), Map.of("step", step), settings -> settings, Deadlines::pollOften);
+        var engine = (ProcessEngineConfigurationImpl) lab.node.engine.getProcessEngineConfiguration();
+        // Just before the last interceptor, the command's changes are not flushed yet.
+        CommandInterceptor previous = ((CommandExecutorImpl) engine.getCommandExecutor()).getFirst();
+        while (previous.getNext().getNext() != null) {
+            previous = previous.getNext();
+        }
+        PayBeforeFlush payments = new PayBeforeFlush();
+        payments.setNext(previous.getNext());
+        previous.setNext(payments);
+        orders = new Deadlines(lab);
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    @Test
+    void paymentsThatDefeatTheUnlockingOfABatchLeaveNoOtherTimerLocked() {
+        orders.deploy("batch", "{}");
+        List<String> paid = List.of("first", "second", "third");
+        paid.forEach(order -> lab.startOrder("batch", order));
+        String unpaid = lab.startOrder("batch", "unpaid");
+        payDuringBatch.addAll(paid);
+
+        orders.pass(lab.database
+                .strings("select PROCESS_INSTANCE_ID_ from ACT_RU_TIMER_JOB")
+                .toArray(String[]::new));
+
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        assertThat(payDuringBatch).isEmpty();
+        assertThat(lab.database.count("ACT_RU_TASK", "TASK_DEF_KEY_ = 'paid' and PROC_DEF_ID_ like 'batch:%'"))
+                .isEqualTo(3);
+    }
+
+    /** The timer leads to a second wait, so the message still has a receiver after it has lost. */
+    @ParameterizedTest
+    @ValueSource(strings = {"afterStore", "afterCorrelation"})
+    void aDeliveryThatLosesToATimerIsRetriedAtOnce(String ack) {
+        orders.deployChannel(ack, "{\"ack\": \"" + ack + "\"}", event -> event);
+        lab.node.deployProcess(Models.definitions(
+                ack,
+                Models.chainOf(receive(ack), Models.service("step", "step"), Models.userTask("paid"))
+                        + "<boundaryEvent id=\"deadline\" attachedToRef=\"wait\">" + TIMER + "</boundaryEvent>"
+                        + Models.catchEvent("again", ack)
+                        + Models.flow("deadline", "again")
+                        + Models.flow("again", "step")));
+        String instance = lab.startOrder(ack, "4711");
+        ManagementService jobs = lab.node.engine.getManagementService();
+        String timer = jobs.createTimerJobQuery()
+                .processInstanceId(instance)
+                .singleResult()
+                .getId();
+        duringStep.set(() -> {
+            jobs.moveTimerToExecutableJob(timer);
+            eventually("the timer to fire", () -> lab.database.count("ACT_RU_JOB", "ID_ = '" + timer + "'") == 0);
+        });
+
+        try (LogLines log = new LogLines()) {
+            lab.inbox.messageInState(orders.pay(ack, "4711"), "DONE");
+            assertThat(log.all()).noneMatch(line -> line.contains("PROCESS_FAILED"));
+        }
+        assertThat(duringStep.get()).isNull();
+        assertThat(orders.outcome(instance)).containsExactly("paid");
+        assertThat(lab.node.pubsub.consumers()).allMatch(consumer -> consumer.nacked() == 0);
+    }
+
+    private final class PayBeforeFlush extends AbstractCommandInterceptor {
+        @Override
+        public <T> T execute(CommandConfig config, Command<T> command, CommandExecutor executor) {
+            T result = next.execute(config, command, executor);
+            String order = command instanceof MoveTimerJobsToExecutableJobsCmd || command instanceof UnlockTimerJobsCmd
+                    ? payDuringBatch.poll()
+                    : null;
+            if (order != null) {
+                lab.inbox.messageInState(orders.pay("batch", order), "DONE");
+            }
+            return result;
+        }
+    }
+}

@@ -1,0 +1,12 @@
+package io.github.flowablepubsub.model.definitions;
+
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+
+@Tag("extended")
+class UnreadableDefinitionsPostgresTest extends UnreadableDefinitionsContract {
+    @Override
+    TestDatabase kind() {
+        return TestDatabase.POSTGRES;
+    }
+}

@@ -1,0 +1,13 @@
+package io.github.flowablepubsub.operations.instances;
+
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+
+@Tag("extended")
+@Tag("slow")
+class OrdersH2Test extends OrdersContract {
+    @Override
+    TestDatabase kind() {
+        return TestDatabase.H2;
+    }
+}

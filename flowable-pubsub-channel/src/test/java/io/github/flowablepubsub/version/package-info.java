@@ -1,5 +1,0 @@
-/**
- * Tests behaviour that differs between Flowable versions. {@code compatibility/lines/run} runs these tests on the older
- * versions.
- */
-package io.github.flowablepubsub.version;
