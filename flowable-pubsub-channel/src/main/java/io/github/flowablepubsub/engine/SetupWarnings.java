@@ -7,7 +7,7 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.channel.capacity.PoolDeadlock;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.store.DatabaseWarnings;
-import io.github.flowablepubsub.store.InboxSchemaManager;
+import io.github.flowablepubsub.store.schema.InboxSchemaManager;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Texts;
 import java.util.LinkedHashSet;

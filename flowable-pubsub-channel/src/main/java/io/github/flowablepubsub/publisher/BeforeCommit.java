@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.publisher;
 
 import io.github.flowablepubsub.guard.NestedCommand;
-import io.github.flowablepubsub.store.MissingTransactions;
+import io.github.flowablepubsub.store.transactions.MissingTransactions;
 import io.github.flowablepubsub.support.CloseListener;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.store;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.guard.NestedCommand;
 import io.github.flowablepubsub.support.CloseListener;
 import java.util.ArrayList;
@@ -16,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * Runs one transaction of {@link InboxTransactions} as an engine command. The command records whether it reached the
  * commit, because after that point the work may be committed despite an exception.
  */
-final class InboxCommand<T> implements Command<T>, CloseListener {
+@Internal
+public final class InboxCommand<T> implements Command<T>, CloseListener {
 
     private static final Logger log = LoggerFactory.getLogger(InboxTransactions.class);
     private static final String ATTRIBUTE = InboxCommand.class.getName();

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.store;
 
+import io.github.flowablepubsub.Internal;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.flowable.common.engine.impl.db.DbSqlSession;
@@ -9,7 +10,8 @@ import org.flowable.common.engine.impl.interceptor.CommandContext;
  * Ends a deadlock that spans the engine's and the app's database, which neither of them can see. One party of such a
  * deadlock always waits in the engine's database. Only PostgreSQL would let it wait for ever.
  */
-final class LockWaits {
+@Internal
+public final class LockWaits {
 
     private static final String LIMITED = LockWaits.class.getName();
     private static final String LIMIT =
@@ -18,7 +20,7 @@ final class LockWaits {
     private LockWaits() {}
 
     /** Gives the command's transaction a lock timeout, unless it has one. */
-    static void limit(CommandContext command) throws SQLException {
+    public static void limit(CommandContext command) throws SQLException {
         DbSqlSession session = command.getSession(DbSqlSession.class);
         if (session.getDbSqlSessionFactory().getDatabaseType().equals("postgres")) {
             command.addAttribute(LIMITED, true);
@@ -29,7 +31,7 @@ final class LockWaits {
     }
 
     /** Sets the limit again after a commit within the command. */
-    static void restore(CommandContext command) throws SQLException {
+    public static void restore(CommandContext command) throws SQLException {
         if (command.getAttribute(LIMITED) != null) {
             limit(command);
         }

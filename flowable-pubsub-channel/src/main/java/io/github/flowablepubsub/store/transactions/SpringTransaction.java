@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.store.transactions;
 
 import com.google.common.base.Throwables;
 import java.lang.reflect.InvocationHandler;

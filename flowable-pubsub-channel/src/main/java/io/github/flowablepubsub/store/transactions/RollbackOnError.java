@@ -1,7 +1,8 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.store.transactions;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.guard.NestedCommand;
+import io.github.flowablepubsub.store.InboxCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.store.schema;
 
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;

@@ -1,8 +1,9 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.store.transactions;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.store.InboxTransactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.store.transactions;
 
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,7 +1,8 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.store.transactions;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.support.CloseListener;
 import java.sql.Connection;
 import java.sql.SQLException;

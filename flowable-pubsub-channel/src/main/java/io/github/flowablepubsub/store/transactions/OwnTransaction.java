@@ -1,5 +1,7 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.store.transactions;
 
+import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.LockWaits;
 import io.github.flowablepubsub.support.CloseListener;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.store.schema;
 
 import com.google.common.base.Splitter;
 import io.github.flowablepubsub.Internal;

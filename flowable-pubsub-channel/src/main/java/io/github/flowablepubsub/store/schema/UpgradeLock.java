@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.store;
+package io.github.flowablepubsub.store.schema;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.sql.Connection;
