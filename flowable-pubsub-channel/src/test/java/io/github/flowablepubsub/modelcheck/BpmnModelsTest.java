@@ -2,6 +2,7 @@ package io.github.flowablepubsub.modelcheck;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.model.Receiver;
 import java.util.List;
 import org.flowable.bpmn.model.EventDefinition;
 import org.flowable.bpmn.model.FlowNode;

@@ -2,9 +2,9 @@ package io.github.flowablepubsub.delivery.correlation;
 
 import io.github.flowablepubsub.delivery.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.delivery.correlation.SubscriptionListener.Kind;
+import io.github.flowablepubsub.model.Cmmn;
+import io.github.flowablepubsub.model.Receiver;
 import io.github.flowablepubsub.model.definitions.StoredCases;
-import io.github.flowablepubsub.modelcheck.CmmnModels;
-import io.github.flowablepubsub.modelcheck.Receiver;
 import io.github.flowablepubsub.store.Triggered;
 import java.util.List;
 import java.util.function.Consumer;
@@ -74,12 +74,12 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
     Receiver receiver(EventSubscription subscription) {
         if (subscription.getSubScopeId() == null) {
             return StoredCases.model(subscription.getScopeDefinitionId())
-                    .map(CmmnModels::start)
+                    .map(Cmmn::start)
                     .orElse(null);
         }
         PlanItemInstanceEntity item = planItemInstance(subscription.getSubScopeId());
         return item != null && item.getPlanItemDefinition() instanceof GenericEventListener listener
-                ? CmmnModels.receiver(listener)
+                ? Cmmn.receiver(listener)
                 : null;
     }
 

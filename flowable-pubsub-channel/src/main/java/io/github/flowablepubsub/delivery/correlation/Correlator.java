@@ -12,7 +12,6 @@ import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.guard.CaughtFailures;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.modelcheck.IgnoredFindings;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import java.time.Duration;
@@ -54,7 +53,7 @@ public class Correlator {
             MessageReader reader,
             EventDefinitions definitions,
             Tracing tracing,
-            IgnoredFindings ignored) {
+            Ignored ignored) {
         this.receivers = new Receivers(engine);
         this.appConsumers = new AppConsumers(eventRegistry);
         ReceiverSearch search = new ReceiverSearch(receivers, definitions, appConsumers);

@@ -7,6 +7,7 @@ import io.github.flowablepubsub.delivery.correlation.Fanout.Target;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.LeftoverMapper.Neighbour;
@@ -14,13 +15,11 @@ import io.github.flowablepubsub.store.Recheck;
 import io.github.flowablepubsub.store.RowChange.WaitTimes;
 import io.github.flowablepubsub.store.Triggered;
 import io.github.flowablepubsub.support.Texts;
-import io.github.flowablepubsub.support.version.BpmnElements;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.StartEvent;
 import org.flowable.common.engine.impl.context.Context;
@@ -151,12 +150,7 @@ final class Leftovers implements TriggerChecks.Check {
                 .anyMatch(activity -> activity == null
                         ? Receivers.startEvents(execution.getProcessDefinitionId())
                                 .contains(delivery.eventKey())
-                        : awaits(model(execution).getFlowElement(activity, true), delivery.eventKey()));
-    }
-
-    private static boolean awaits(@Nullable FlowElement element, String event) {
-        return element != null
-                && (event.equals(BpmnElements.eventType(element)) || event.equals(UniqueStarts.awaitedEvent(element)));
+                        : delivery.eventKey().equals(Bpmn.event(model(execution).getFlowElement(activity, true))));
     }
 
     /** The start time is by the engine's clock, so it can't be compared with the database's times. */

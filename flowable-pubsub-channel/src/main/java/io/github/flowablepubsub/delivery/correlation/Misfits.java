@@ -7,9 +7,7 @@ import io.github.flowablepubsub.delivery.correlation.Fanout.Target;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.modelcheck.IgnoredFindings;
-import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
-import io.github.flowablepubsub.modelcheck.Receiver;
+import io.github.flowablepubsub.model.Receiver;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.support.Setting;
 import java.util.List;
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * of the same names foresee, unless the finding is ignored. The model check alone can't prevent these deliveries: running
  * instances keep their old model, and get the latest event.
  */
-record Misfits(Receivers receivers, EventDefinitions definitions, IgnoredFindings ignored) {
+record Misfits(Receivers receivers, EventDefinitions definitions, Ignored ignored) {
 
     /** Objects to a wait that matches every order's message. */
     @Nullable
@@ -44,7 +42,7 @@ record Misfits(Receivers receivers, EventDefinitions definitions, IgnoredFinding
         List<String> unused = route.parameters.stream()
                 .filter(parameter -> !constants.containsKey(parameter))
                 .toList();
-        if (unused.isEmpty() || isIgnored(Code.MISSING_CORRELATION, to, element.id())) {
+        if (unused.isEmpty() || isIgnored(Reason.MISSING_CORRELATION, to, element.id())) {
             return null;
         }
         requireLatestEvent(route, row);
@@ -53,7 +51,7 @@ record Misfits(Receivers receivers, EventDefinitions definitions, IgnoredFinding
                 ErrorText.of("A receiver waits for event " + route.event.getEventKey()
                         + " without correlation parameter " + String.join(", ", unused) + ": "
                         + receivers.details(to).describe() + ". If it is meant to get every order's message, "
-                        + howToIgnore(Code.MISSING_CORRELATION, to, element.id())));
+                        + howToIgnore(Reason.MISSING_CORRELATION, to, element.id())));
     }
 
     /** Objects to a receiver that would read null for a field that the event does not define. */
@@ -70,10 +68,10 @@ record Misfits(Receivers receivers, EventDefinitions definitions, IgnoredFinding
         }
         List<String> unknown = element.outParameters().stream()
                 .filter(field -> event.getPayload(field) == null && !hasValue(route, field))
-                .filter(field -> !isIgnored(Code.UNKNOWN_FIELD, to, element.idOf(field)))
+                .filter(field -> !isIgnored(Reason.UNKNOWN_FIELD, to, element.idOf(field)))
                 .distinct()
                 .toList();
-        if (unknown.isEmpty() || isIgnored(Code.UNKNOWN_FIELD, to, element.id())) {
+        if (unknown.isEmpty() || isIgnored(Reason.UNKNOWN_FIELD, to, element.id())) {
             return null;
         }
         requireLatestEvent(route, row);
@@ -82,7 +80,7 @@ record Misfits(Receivers receivers, EventDefinitions definitions, IgnoredFinding
                 ErrorText.of("Element " + element.id() + " of " + (Receivers.isCase(to) ? "case " : "process ")
                         + receivers.definitionKey(to) + " reads field " + String.join(", ", unknown) + ", which event "
                         + route.event.getEventKey() + " does not have. If its variable may be null, "
-                        + howToIgnore(Code.UNKNOWN_FIELD, to, element.idOf(unknown.get(0)))));
+                        + howToIgnore(Reason.UNKNOWN_FIELD, to, element.idOf(unknown.get(0)))));
     }
 
     /** Returns whether a bean builds the events, whose optional fields then need no definition. */
@@ -107,11 +105,11 @@ record Misfits(Receivers receivers, EventDefinitions definitions, IgnoredFinding
         }
     }
 
-    private boolean isIgnored(Code code, EventSubscription to, String element) {
+    private boolean isIgnored(Reason code, EventSubscription to, String element) {
         return ignored.contains(code, receivers.definitionKey(to), element);
     }
 
-    private String howToIgnore(Code code, EventSubscription to, String element) {
+    private String howToIgnore(Reason code, EventSubscription to, String element) {
         return "add " + code + ":" + receivers.definitionKey(to) + "/" + element + " to " + Setting.MODEL_CHECK_IGNORE;
     }
 }

@@ -1,6 +1,8 @@
 package io.github.flowablepubsub.delivery.correlation;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.model.Bpmn;
+import io.github.flowablepubsub.model.Expressions;
 import io.github.flowablepubsub.store.AfterCommit;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Texts;
@@ -12,7 +14,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.Process;
-import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.cmmn.engine.impl.repository.CaseDefinitionUtil;
 import org.flowable.cmmn.model.PlanItemDefinition;
 import org.flowable.common.engine.api.delegate.event.AbstractFlowableEventListener;
@@ -67,16 +68,12 @@ public final class NullKeys extends AbstractFlowableEventListener {
      * null if no parameter is an expression.
      */
     public static @Nullable String hashOfNullKey(Map<String, String> parameters) {
-        if (parameters.values().stream().noneMatch(NullKeys::isExpression)) {
+        if (parameters.values().stream().noneMatch(Expressions::isExpression)) {
             return null;
         }
         Map<String, Object> values = new HashMap<>();
-        parameters.forEach((name, value) -> values.put(name, isExpression(value) ? "" : value));
+        parameters.forEach((name, value) -> values.put(name, Expressions.isExpression(value) ? "" : value));
         return CommandContextUtil.getEventRegistry().generateKey(values);
-    }
-
-    private static boolean isExpression(String value) {
-        return value.contains("${") || value.contains("#{");
     }
 
     @Override
@@ -107,7 +104,7 @@ public final class NullKeys extends AbstractFlowableEventListener {
                     Texts.printable(String.join(
                             ", ",
                             element.parameters().values().stream()
-                                    .filter(NullKeys::isExpression)
+                                    .filter(Expressions::isExpression)
                                     .toList())));
         }
     }
@@ -122,13 +119,7 @@ public final class NullKeys extends AbstractFlowableEventListener {
         if (element == null) {
             return null;
         }
-        String tag = element instanceof SendEventServiceTask ? "triggerEventCorrelationParameter" : PARAMETER;
-        Map<String, String> parameters = new TreeMap<>();
-        element.getExtensionElements()
-                .getOrDefault(tag, List.of())
-                .forEach(each ->
-                        put(parameters, each.getAttributeValue(null, "name"), each.getAttributeValue(null, "value")));
-        return new Element(process.getId(), element.getId(), parameters);
+        return new Element(process.getId(), element.getId(), Bpmn.parametersOf(element));
     }
 
     private static void put(Map<String, String> parameters, @Nullable String name, @Nullable String value) {

@@ -6,11 +6,11 @@ import com.google.common.collect.Sets;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.pipeline.MessageKeys;
 import io.github.flowablepubsub.inbox.Subscription;
+import io.github.flowablepubsub.model.Bpmn;
+import io.github.flowablepubsub.model.Receiver;
 import io.github.flowablepubsub.model.definitions.StoredCases;
 import io.github.flowablepubsub.model.definitions.StoredProcesses;
 import io.github.flowablepubsub.model.definitions.UnreadableDefinitions;
-import io.github.flowablepubsub.modelcheck.BpmnModels;
-import io.github.flowablepubsub.modelcheck.Receiver;
 import io.github.flowablepubsub.store.EngineMapper;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;
@@ -295,7 +295,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                         ? process.getInitialFlowElement()
                         : process.getFlowElement(activity, true))
                 .orElse(null);
-        return element instanceof FlowNode node ? BpmnModels.receiver(node) : null;
+        return element instanceof FlowNode node ? Bpmn.receiver(node) : null;
     }
 
     private @Nullable String businessKey(EventSubscription waiting, String instanceId) {

@@ -6,6 +6,8 @@ import io.github.flowablepubsub.guard.NestedCommand;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.model.Bpmn;
+import io.github.flowablepubsub.model.Expressions;
 import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.support.version.BpmnElements;
@@ -15,7 +17,6 @@ import java.util.stream.Stream;
 import org.flowable.bpmn.constants.BpmnXMLConstants;
 import org.flowable.bpmn.model.ExtensionElement;
 import org.flowable.bpmn.model.FlowElement;
-import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.bpmn.model.StartEvent;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.common.engine.api.constant.ReferenceTypes;
@@ -197,18 +198,10 @@ final class UniqueStarts {
         Stream<@Nullable String> awaited = Receivers.isCase(start)
                 ? receivers.cases().awaitedEvents(definitionId)
                 : ProcessDefinitionUtil.getProcess(definitionId).findFlowElementsOfType(FlowElement.class).stream()
-                        .map(UniqueStarts::awaitedEvent);
+                        .filter(element -> !(element instanceof StartEvent) || element.getSubProcess() != null)
+                        .map(Bpmn::event);
         // An event type with an expression may match: only the instance can evaluate it.
-        return awaited.anyMatch(type -> type != null && (type.equals(event.getEventKey()) || type.contains("{")));
-    }
-
-    /** Returns the key of the event that a token waits for at this BPMN element; null if there is none. */
-    static @Nullable String awaitedEvent(FlowElement element) {
-        if (element instanceof SendEventServiceTask task) {
-            String answer = task.getTriggerEventType();
-            return !task.isTriggerable() ? null : answer == null || answer.isEmpty() ? task.getEventType() : answer;
-        }
-        boolean startsProcess = element instanceof StartEvent && element.getSubProcess() == null;
-        return startsProcess ? null : BpmnElements.eventType(element);
+        return awaited.anyMatch(
+                type -> type != null && (type.equals(event.getEventKey()) || Expressions.isExpression(type)));
     }
 }

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.engine.timers;
 
-import io.github.flowablepubsub.operations.instances.Definitions;
+import io.github.flowablepubsub.model.Bpmn;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.store.TimerMapper;
 import io.github.flowablepubsub.store.TimerMapper.Reach;
 import io.github.flowablepubsub.store.TimerMapper.Token;
@@ -20,7 +21,6 @@ import org.flowable.bpmn.model.FlowElementsContainer;
 import org.flowable.bpmn.model.MessageEventDefinition;
 import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.SendEventServiceTask;
-import org.flowable.bpmn.model.StartEvent;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
 
 /** Finds the waits for events and BPMN messages that a timer ends when it fires, with at most one query. */
@@ -39,9 +39,7 @@ final class InterruptedWaits {
         }
         FlowElement event = process.getFlowElement(activity, true);
         String gateway = definitions.eventGatewayBefore(definition, activity);
-        boolean interrupts = gateway != null
-                || (event instanceof BoundaryEvent boundary && boundary.isCancelActivity())
-                || (event instanceof StartEvent start && start.isInterrupting());
+        boolean interrupts = gateway != null || Bpmn.interrupts(event);
         if (!interrupts || !contains(process.getFlowElements(), InterruptedWaits::mayWait)) {
             return List.of();
         } else if (gateway != null) {

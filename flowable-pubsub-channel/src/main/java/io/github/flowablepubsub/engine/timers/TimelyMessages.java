@@ -4,12 +4,12 @@ import com.google.common.base.Splitter;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.model.Bpmn;
+import io.github.flowablepubsub.model.KeyGuesses;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.model.definitions.LatestDefinitions;
 import io.github.flowablepubsub.model.definitions.StoredEvents;
 import io.github.flowablepubsub.operations.HeldTimer.Cause;
-import io.github.flowablepubsub.operations.instances.Definitions;
-import io.github.flowablepubsub.operations.instances.SubscriptionKeys;
-import io.github.flowablepubsub.operations.instances.WaitPoint;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.VariableText;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;
@@ -90,7 +90,7 @@ final class TimelyMessages {
         }
         Map<String, String> expressions = Optional.ofNullable(wait.activity())
                 .flatMap(activity -> definitions.element(wait.definition(), activity))
-                .map(WaitPoint::parametersOf)
+                .map(Bpmn::parametersOf)
                 .orElse(Map.of());
         String key = keyFromVariables(expressions);
         Optional<Hold> found = key == null ? Optional.empty() : first(events, key);
@@ -113,9 +113,9 @@ final class TimelyMessages {
 
     private @Nullable String keyFromVariables(Map<String, String> expressions) {
         Set<String> names = expressions.values().stream()
-                .flatMap(expression -> SubscriptionKeys.identifiers(expression).stream())
+                .flatMap(expression -> KeyGuesses.identifiers(expression).stream())
                 .collect(Collectors.toSet());
-        return SubscriptionKeys.combinations(expressions, variables(names), businessKey()).stream()
+        return KeyGuesses.combinations(expressions, variables(names), businessKey()).stream()
                 .filter(this::isKeyOfWait)
                 .findFirst()
                 .map(Keys::correlationKey)

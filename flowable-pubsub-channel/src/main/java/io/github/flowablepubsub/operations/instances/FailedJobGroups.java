@@ -3,6 +3,7 @@ package io.github.flowablepubsub.operations.instances;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.ModelVersion;
@@ -57,8 +58,8 @@ public final class FailedJobGroups {
     public FailedJobGroups(InboxSession session, ChannelRegistry channels) {
         this.session = session;
         this.channels = channels;
-        this.places =
-                PubSubProcesses.monitored(session, channels, session.progress().failedJobPlaces(WaitQuery.hasCases()));
+        this.places = PubSubProcesses.monitored(
+                session, channels, session.progress().failedJobPlaces(Definitions.hasCases()));
     }
 
     /** Counts the jobs without reading their stack traces. */
@@ -120,7 +121,7 @@ public final class FailedJobGroups {
         ProgressMapper mapper = session.progress();
         List<PlacedJob> jobs = places.isEmpty()
                 ? List.of()
-                : mapper.failedJobsAt(places.keySet(), WaitQuery.hasCases(), FailedJobs.MAX_GROUPED);
+                : mapper.failedJobsAt(places.keySet(), Definitions.hasCases(), FailedJobs.MAX_GROUPED);
         Map<String, RootCause> causes = cache.of(mapper, jobs);
         Map<String, DefinitionRow> rows = definitionsOfPlaces();
         for (PlacedJob job : jobs) {

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.operations.instances;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper;
@@ -23,7 +24,7 @@ public final class FailedJobQuery {
 
     /** Returns the failed jobs, dead-lettered ones first. A null argument does not restrict the result. */
     public List<FailedJob> find(@Nullable Collection<String> instances, @Nullable String job, int limit) {
-        List<ProgressMapper.FailedJobRow> rows = mapper.failedJobs(instances, WaitQuery.hasCases(), job, limit);
+        List<ProgressMapper.FailedJobRow> rows = mapper.failedJobs(instances, Definitions.hasCases(), job, limit);
         List<String> stackTraces = rows.stream()
                 .map(ProgressMapper.FailedJobRow::stackTraceId)
                 .filter(Objects::nonNull)

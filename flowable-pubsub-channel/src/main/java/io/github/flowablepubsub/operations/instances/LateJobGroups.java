@@ -3,6 +3,7 @@ package io.github.flowablepubsub.operations.instances;
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.LateJobs;
 import io.github.flowablepubsub.operations.instances.PendingJobQuery.Found;
 import io.github.flowablepubsub.store.InboxSession;

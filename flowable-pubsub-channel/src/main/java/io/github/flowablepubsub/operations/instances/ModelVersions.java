@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.operations.instances;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.ModelVersion;
 import io.github.flowablepubsub.store.InstanceMapper;
 import java.util.Collection;
@@ -21,7 +22,7 @@ public final class ModelVersions {
         Set<String> ids = rows.stream().map(definition).collect(Collectors.toSet());
         Map<String, ModelVersion> versions = new HashMap<>();
         if (!ids.isEmpty()) {
-            mapper.versions(ids, WaitQuery.hasCases())
+            mapper.versions(ids, Definitions.hasCases())
                     .forEach(row -> versions.put(row.definition(), new ModelVersion(row.number(), row.latest())));
         }
         return versions;

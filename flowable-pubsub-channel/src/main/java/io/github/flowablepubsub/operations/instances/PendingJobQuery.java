@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.PendingJob;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper;
@@ -57,11 +58,11 @@ public final class PendingJobQuery {
         }
         ProgressMapper mapper = session.progress();
         Map<String, JobPlace> places = PubSubProcesses.monitored(
-                session, channels, mapper.pendingJobPlaces(instances, now, WaitQuery.hasCases()));
+                session, channels, mapper.pendingJobPlaces(instances, now, Definitions.hasCases()));
         if (places.isEmpty()) {
             return List.of();
         }
-        return mapper.pendingJobsAt(places.keySet(), instances, now, WaitQuery.hasCases(), limit).stream()
+        return mapper.pendingJobsAt(places.keySet(), instances, now, Definitions.hasCases(), limit).stream()
                 .map(row -> describe(row, Objects.requireNonNull(places.get(row.place()))))
                 .sorted(Comparator.comparing(Found::age).reversed())
                 .toList();

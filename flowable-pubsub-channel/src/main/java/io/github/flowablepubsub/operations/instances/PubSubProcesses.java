@@ -1,9 +1,10 @@
 package io.github.flowablepubsub.operations.instances;
 
-import com.google.common.base.Strings;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.model.Bpmn;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.model.definitions.LatestDefinitions;
 import io.github.flowablepubsub.model.definitions.StoredProcesses;
 import io.github.flowablepubsub.model.definitions.UnreadableDefinitions;
@@ -12,7 +13,6 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
 import io.github.flowablepubsub.store.StoredDefinition;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;
-import io.github.flowablepubsub.support.version.BpmnElements;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -113,7 +113,7 @@ final class PubSubProcesses {
         return definitions
                 .process(id)
                 .map(process -> outline(id, process))
-                .or(() -> WaitQuery.hasCases() ? CaseModels.outline(id) : Optional.empty());
+                .or(() -> Definitions.hasCases() ? CaseModels.outline(id) : Optional.empty());
     }
 
     private static ModelOutline outline(String id, Process process) {
@@ -122,7 +122,7 @@ final class PubSubProcesses {
                 StoredProcesses.definition(id)
                         .map(ProcessDefinition::getTenantId)
                         .orElse(""),
-                values(process, FlowNode.class, PubSubProcesses::receivedEvent),
+                values(process, FlowNode.class, Bpmn::event),
                 values(process, SendEventServiceTask.class, SendTasks::channelKeys),
                 values(process, CallActivity.class, CallActivity::getCalledElement),
                 values(process, CaseServiceTask.class, CaseServiceTask::getCaseDefinitionKey));
@@ -136,20 +136,11 @@ final class PubSubProcesses {
                 .toList();
     }
 
-    private static @Nullable String receivedEvent(FlowNode node) {
-        if (node instanceof SendEventServiceTask task) {
-            return task.isTriggerable()
-                    ? Objects.requireNonNullElse(Strings.emptyToNull(task.getTriggerEventType()), task.getEventType())
-                    : null;
-        }
-        return BpmnElements.eventType(node);
-    }
-
     /** Returns the ids of the latest versions of the processes and cases that the model calls. */
     private Stream<String> called(ModelOutline model) {
         return Stream.concat(
                 model.calledProcesses().stream().flatMap(key -> latest(Kind.PROCESS, key)),
-                WaitQuery.hasCases()
+                Definitions.hasCases()
                         ? model.calledCases().stream().flatMap(key -> latest(Kind.CASE, key))
                         : Stream.empty());
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.DeployedChannels;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.publisher.SendTasks;
 import io.github.flowablepubsub.store.InboxSession;

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.operations.instances;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.ModelPlace;
 import io.github.flowablepubsub.store.ProgressMapper.StrandedScope;
@@ -95,6 +96,6 @@ public final class StrandedQuery {
         }
         return session.progress()
                 .strandedScopes(
-                        instances, skipped, subProcesses, boundaryEvents, joins, WaitQuery.hasCases(), MAX_SCOPES);
+                        instances, skipped, subProcesses, boundaryEvents, joins, Definitions.hasCases(), MAX_SCOPES);
     }
 }

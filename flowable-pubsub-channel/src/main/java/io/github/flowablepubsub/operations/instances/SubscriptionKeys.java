@@ -1,9 +1,5 @@
 package io.github.flowablepubsub.operations.instances;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.google.common.base.CharMatcher;
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
@@ -11,11 +7,10 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.delivery.correlation.NullKeys;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.model.KeyGuesses;
 import io.github.flowablepubsub.store.InstanceMapper;
 import io.github.flowablepubsub.store.InstanceMapper.VariableText;
 import io.github.flowablepubsub.store.InstanceMapper.WaitRow;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,13 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.flowable.engine.impl.util.CommandContextUtil;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers the correlation keys of event subscriptions, for which the engine stores only a hash. Builds candidate keys
@@ -41,16 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class SubscriptionKeys {
     private static final int INSTANCES_PER_QUERY = 500;
     private static final int MAX_VARIABLES = 5000;
-
-    /**
-     * The maximum number of candidate keys to try for one activity of one instance. A multi-instance activity needs one
-     * candidate per token.
-     */
-    private static final int MAX_GUESSES = 1000;
-
-    private static final Pattern EXPRESSION = Pattern.compile("[$#]\\{([^}]*)}");
-    private static final Pattern IDENTIFIER = Pattern.compile("[\\p{L}_][\\p{L}\\p{N}_]*");
-    private static final JsonFactory JSON = new JsonFactory();
 
     private final InstanceMapper mapper;
     private final Function<WaitRow, Expectation> expectations;
@@ -128,7 +108,7 @@ public final class SubscriptionKeys {
         for (WaitRow row : rows) {
             BpmnMessageTarget target = expectations.apply(row).target();
             if (target == null) {
-                parameters(row).values().forEach(expression -> names.addAll(identifiers(expression)));
+                parameters(row).values().forEach(expression -> names.addAll(KeyGuesses.identifiers(expression)));
             } else if (target.variable() != null) {
                 names.add(target.variable());
             }
@@ -145,86 +125,9 @@ public final class SubscriptionKeys {
     /** Returns the correlation values that the instance may have subscribed with, by their hash. */
     private Map<String, Map<String, String>> guess(WaitRow row, List<VariableText> variables) {
         Map<String, Map<String, String>> byHash = new HashMap<>();
-        for (Map<String, String> values : combinations(parameters(row), variables, row.businessKey())) {
+        for (Map<String, String> values : KeyGuesses.combinations(parameters(row), variables, row.businessKey())) {
             byHash.put(CommandContextUtil.getEventRegistry().generateKey(new HashMap<>(values)), values);
         }
         return byHash;
-    }
-
-    /**
-     * Returns the combinations of values that the correlation parameters may have, guessed from the variables and the
-     * business key. Each map has one value per parameter name.
-     */
-    public static List<Map<String, String>> combinations(
-            Map<String, String> parameters, List<VariableText> variables, @Nullable String businessKey) {
-        List<Map<String, String>> combinations = parameters.isEmpty() ? List.of() : List.of(Map.of());
-        for (var parameter : parameters.entrySet()) {
-            List<String> values = expand(parameter.getValue(), variables, businessKey);
-            combinations = combinations.stream()
-                    .flatMap(known -> values.stream().map(value -> with(known, parameter.getKey(), value)))
-                    .limit(MAX_GUESSES)
-                    .toList();
-        }
-        return combinations;
-    }
-
-    private static Map<String, String> with(Map<String, String> known, String name, String value) {
-        Map<String, String> more = new HashMap<>(known);
-        more.put(name, value);
-        return more;
-    }
-
-    /** Returns the possible results of a template such as {@code SO-${number}}. */
-    private static List<String> expand(String template, List<VariableText> variables, @Nullable String businessKey) {
-        Matcher expression = EXPRESSION.matcher(template);
-        if (!expression.find()) {
-            return List.of(template);
-        }
-        String before = template.substring(0, expression.start());
-        List<String> after = expand(template.substring(expression.end()), variables, businessKey);
-        return Stream.concat(Stream.ofNullable(businessKey), values(expression.group(1), variables).stream())
-                .distinct()
-                .flatMap(value -> after.stream().map(rest -> before + value + rest))
-                .limit(MAX_GUESSES)
-                .toList();
-    }
-
-    /**
-     * Returns candidate results of an expression: the values of the variables that it names. For an expression such as
-     * {@code order.id}, also returns the {@code id} fields of the JSON variable {@code order}.
-     */
-    private static List<String> values(String expression, List<VariableText> variables) {
-        List<String> names = identifiers(expression);
-        List<String> values = new ArrayList<>();
-        for (VariableText variable : variables) {
-            if (names.contains(variable.name())) {
-                values.add(variable.text());
-                if (names.size() > 1) {
-                    // An element of a JSON array, as in "parcel.asText()", is stored with its quotes.
-                    values.add(CharMatcher.is('"').trimFrom(variable.text()));
-                    values.addAll(jsonFields(variable.text(), names));
-                }
-            }
-        }
-        return values;
-    }
-
-    /** Returns the values of the fields with these names, at any depth, as far as the text is JSON. */
-    private static List<String> jsonFields(String text, List<String> names) {
-        List<String> values = new ArrayList<>();
-        try (JsonParser json = JSON.createParser(text)) {
-            for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
-                if (token.isScalarValue() && json.currentName() != null && names.contains(json.currentName())) {
-                    values.add(json.getText());
-                }
-            }
-            return values;
-        } catch (IOException notJson) {
-            return values;
-        }
-    }
-
-    public static List<String> identifiers(String expression) {
-        return IDENTIFIER.matcher(expression).results().map(MatchResult::group).toList();
     }
 }

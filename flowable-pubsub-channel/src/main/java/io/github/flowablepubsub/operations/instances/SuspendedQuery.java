@@ -3,6 +3,7 @@ package io.github.flowablepubsub.operations.instances;
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.SuspendedInstances;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.SuspendedGroup;
@@ -18,14 +19,14 @@ public final class SuspendedQuery {
 
     public static SuspendedInstances find(InboxSession session, ChannelRegistry channels, int limit) {
         PubSubProcesses processes = new PubSubProcesses(channels, new SendQuery(session));
-        List<SuspendedGroup> groups = session.progress().suspendedGroups(WaitQuery.hasCases()).stream()
+        List<SuspendedGroup> groups = session.progress().suspendedGroups(Definitions.hasCases()).stream()
                 .filter(group -> processes.include(group.definition(), group.root()))
                 .toList();
         if (groups.isEmpty()) {
             return new SuspendedInstances(0, List.of());
         }
-        List<SuspendedRow> rows =
-                session.progress().suspended(Lists.transform(groups, SuspendedGroup::id), WaitQuery.hasCases(), limit);
+        List<SuspendedRow> rows = session.progress()
+                .suspended(Lists.transform(groups, SuspendedGroup::id), Definitions.hasCases(), limit);
         Map<String, String> names = Definitions.names(session, Lists.transform(rows, SuspendedRow::definition));
         Map<String, String> keys =
                 new InstanceKeys(session.instances(), channels).keysByInstance(Lists.transform(rows, SuspendedRow::id));

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.operations.instances;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.delivery.correlation.NullKeys;
+import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.model.definitions.LatestDefinitions;
 import io.github.flowablepubsub.model.definitions.StoredEvents;
 import io.github.flowablepubsub.model.definitions.StoredProcesses;
@@ -10,14 +11,11 @@ import io.github.flowablepubsub.store.InstanceMapper.KeyedWait;
 import io.github.flowablepubsub.store.InstanceMapper.WaitGroup;
 import io.github.flowablepubsub.store.StoredDefinition;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.flowable.bpmn.model.BoundaryEvent;
-import org.flowable.bpmn.model.ExtensionElement;
 import org.flowable.bpmn.model.FlowElement;
-import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.bpmn.model.StartEvent;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.engine.repository.ProcessDefinition;
@@ -110,20 +108,6 @@ public record WaitPoint(WaitGroup group, @Nullable ProcessDefinition definition,
             }
             return parameters;
         }
-        return parametersOf(element);
-    }
-
-    public static Map<String, String> parametersOf(FlowElement element) {
-        Map<String, String> parameters = new TreeMap<>();
-        String tag = element instanceof SendEventServiceTask
-                ? "triggerEventCorrelationParameter"
-                : "eventCorrelationParameter";
-        for (ExtensionElement parameter : element.getExtensionElements().getOrDefault(tag, List.of())) {
-            String name = parameter.getAttributeValue(null, "name");
-            if (name != null) {
-                parameters.put(name, Objects.requireNonNullElse(parameter.getAttributeValue(null, "value"), ""));
-            }
-        }
-        return parameters;
+        return Bpmn.parametersOf(element);
     }
 }

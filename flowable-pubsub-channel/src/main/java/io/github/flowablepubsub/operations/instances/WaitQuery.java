@@ -5,6 +5,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.InstanceQueries.Awaited;
 import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.store.InboxSession;
@@ -32,7 +33,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -83,12 +83,6 @@ public final class WaitQuery {
         this.groups = new WaitGroups(session, channels, instances, now, filter);
     }
 
-    public static boolean hasCases() {
-        return CommandContextUtil.getProcessEngineConfiguration()
-                .getEngineConfigurations()
-                .containsKey(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
-    }
-
     /** Returns the longest waits. */
     public Waits waiting(int limit) {
         return page(null, limit);
@@ -105,7 +99,7 @@ public final class WaitQuery {
         InstanceCount total = countInstances(matching);
         // One extra row reveals whether there is another page.
         List<WaitRow> rows =
-                mapper.waits(cutoffs(matching), instances, awaitedAt, cursor, hasCases(), false, limit + 1);
+                mapper.waits(cutoffs(matching), instances, awaitedAt, cursor, Definitions.hasCases(), false, limit + 1);
         List<WaitingInstance> waits = describe(rows.subList(0, Math.min(limit, rows.size())), Map.of());
         return new Waits(
                 byChannel,
@@ -178,7 +172,7 @@ public final class WaitQuery {
     public List<WaitRow> newest(List<Cutoff> cutoffs, int limit) {
         return cutoffs.isEmpty()
                 ? List.of()
-                : known(mapper.waits(cutoffs, instances, awaitedAt, null, hasCases(), true, limit));
+                : known(mapper.waits(cutoffs, instances, awaitedAt, null, Definitions.hasCases(), true, limit));
     }
 
     /**

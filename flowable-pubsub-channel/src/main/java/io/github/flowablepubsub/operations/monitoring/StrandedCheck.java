@@ -2,9 +2,9 @@ package io.github.flowablepubsub.operations.monitoring;
 
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.InstanceStatus.StrandedInstance;
 import io.github.flowablepubsub.operations.InstanceStatus.TokenCheck;
-import io.github.flowablepubsub.operations.instances.Definitions;
 import io.github.flowablepubsub.operations.instances.InstanceKeys;
 import io.github.flowablepubsub.operations.instances.StrandedQuery;
 import io.github.flowablepubsub.store.InboxTransactions;

@@ -2,7 +2,8 @@ package io.github.flowablepubsub.operations.timeline;
 
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.inbox.WaitingInstance;
-import io.github.flowablepubsub.operations.instances.Definitions;
+import io.github.flowablepubsub.model.Bpmn;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.store.ProgressMapper;
 import io.github.flowablepubsub.store.ProgressMapper.ExecutionRow;
 import io.github.flowablepubsub.store.ProgressMapper.TimerRow;
@@ -11,9 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.flowable.bpmn.model.BoundaryEvent;
 import org.flowable.bpmn.model.FlowElement;
-import org.flowable.bpmn.model.StartEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,10 +66,8 @@ final class EndingTimers {
     private boolean ends(TimerRow timer, WaitingInstance wait, ExecutionRow token) {
         FlowElement event =
                 definitions.element(timer.definition(), timer.activity()).orElse(null);
-        if (event instanceof BoundaryEvent boundary) {
-            return boundary.isCancelActivity();
-        } else if (event instanceof StartEvent start) {
-            return start.isInterrupting();
+        if (Bpmn.interrupts(event)) {
+            return true;
         }
         String gateway = definitions.eventGatewayBefore(timer.definition(), timer.activity());
         return gateway != null

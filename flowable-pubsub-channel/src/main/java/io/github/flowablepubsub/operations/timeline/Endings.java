@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.operations.timeline;
 
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.Timeline;
-import io.github.flowablepubsub.operations.instances.Definitions;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
 import io.github.flowablepubsub.store.ProgressMapper;

@@ -1,13 +1,13 @@
 package io.github.flowablepubsub.operations.timeline;
 
 import io.github.flowablepubsub.inbox.Keys;
-import io.github.flowablepubsub.operations.instances.SubscriptionKeys;
-import io.github.flowablepubsub.operations.instances.WaitPoint;
+import io.github.flowablepubsub.model.Bpmn;
+import io.github.flowablepubsub.model.KeyGuesses;
+import io.github.flowablepubsub.model.Receiver;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
 import io.github.flowablepubsub.store.InstanceMapper.VariableText;
 import io.github.flowablepubsub.store.ProgressMapper.Run;
-import io.github.flowablepubsub.support.version.BpmnElements;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,14 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.flowable.bpmn.model.Event;
 import org.flowable.bpmn.model.FlowNode;
-import org.flowable.bpmn.model.Message;
-import org.flowable.bpmn.model.MessageEventDefinition;
-import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.engine.impl.util.CommandContextUtil;
-import org.flowable.engine.impl.util.ProcessDefinitionUtil;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A wait that ended without its message, for example because a timer fired.
@@ -39,12 +33,13 @@ record InterruptedWait(
         InstanceRow instance = history.instance();
         List<InterruptedWait> waits = new ArrayList<>();
         for (FlowNode node : history.nodes()) {
-            String event = awaitedEvent(instance.definition(), node);
+            Receiver receiver = Bpmn.receiver(node);
+            String event = receiver == null ? null : receiver.name();
             List<Run> runs = event == null ? List.of() : history.interrupted(node);
             if (event == null || runs.isEmpty()) {
                 continue;
             }
-            Map<String, String> parameters = WaitPoint.parametersOf(node);
+            Map<String, String> parameters = Bpmn.parametersOf(node);
             List<VariableText> variables = variables(session, instance.id(), parameters);
             for (Run run : runs) {
                 waits.add(new InterruptedWait(
@@ -59,24 +54,9 @@ record InterruptedWait(
         return waits;
     }
 
-    private static @Nullable String awaitedEvent(String definition, FlowNode node) {
-        if (node instanceof SendEventServiceTask send) {
-            return send.isTriggerable()
-                    ? Objects.requireNonNullElse(send.getTriggerEventType(), send.getEventType())
-                    : null;
-        } else if (node instanceof Event event
-                && !event.getEventDefinitions().isEmpty()
-                && event.getEventDefinitions().get(0) instanceof MessageEventDefinition plain
-                && plain.getMessageRef() != null) {
-            Message message = ProcessDefinitionUtil.getBpmnModel(definition).getMessage(plain.getMessageRef());
-            return message == null ? plain.getMessageRef() : message.getName();
-        }
-        return BpmnElements.eventType(node);
-    }
-
     private static List<VariableText> variables(InboxSession session, String instance, Map<String, String> parameters) {
         List<String> names = parameters.values().stream()
-                .flatMap(expression -> SubscriptionKeys.identifiers(expression).stream())
+                .flatMap(expression -> KeyGuesses.identifiers(expression).stream())
                 .toList();
         if (names.isEmpty()
                 || !CommandContextUtil.getProcessEngineConfiguration().isDbHistoryUsed()) {
@@ -97,7 +77,7 @@ record InterruptedWait(
         List<VariableText> visible = variables.stream()
                 .filter(variable -> variable.scope().equals(run.execution()) || !local.contains(variable.name()))
                 .toList();
-        return SubscriptionKeys.combinations(parameters, visible, null).stream()
+        return KeyGuesses.combinations(parameters, visible, null).stream()
                 .map(Keys::correlationKey)
                 .collect(Collectors.toSet());
     }

@@ -1,9 +1,9 @@
 package io.github.flowablepubsub.operations.timeline;
 
 import com.google.common.collect.Lists;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.Timeline;
-import io.github.flowablepubsub.operations.instances.Definitions;
 import io.github.flowablepubsub.operations.instances.SendQuery;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper;

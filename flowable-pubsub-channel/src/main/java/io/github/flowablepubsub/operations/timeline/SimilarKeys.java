@@ -7,6 +7,7 @@ import io.github.flowablepubsub.delivery.correlation.NullKeys;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.instances.Expectation;
 import io.github.flowablepubsub.operations.instances.InstanceKeys;
 import io.github.flowablepubsub.operations.instances.WaitQuery;
@@ -72,7 +73,7 @@ public final class SimilarKeys {
         Map<String, String> keysByHash = hashes(Spellings.variants(key), groups);
         Set<WaitRow> rows = new LinkedHashSet<>(query.newest(all, MAX_COMPARED));
         for (List<String> hashes : Iterables.partition(keysByHash.keySet(), HASHES_PER_QUERY)) {
-            rows.addAll(session.instances().waitsWith(all, hashes, WaitQuery.hasCases(), MAX_COMPARED));
+            rows.addAll(session.instances().waitsWith(all, hashes, Definitions.hasCases(), MAX_COMPARED));
         }
         return ofOnlySpelling(key, query.describe(new ArrayList<>(rows), keysByHash));
     }
@@ -85,7 +86,7 @@ public final class SimilarKeys {
         return hashes.isEmpty()
                 ? List.of()
                 : query.known(session.instances()
-                        .waitsWith(query.cutoffs(groups), hashes, WaitQuery.hasCases(), MAX_COMPARED));
+                        .waitsWith(query.cutoffs(groups), hashes, Definitions.hasCases(), MAX_COMPARED));
     }
 
     private static Map<String, String> hashes(List<String> keys, List<Expectation> groups) {

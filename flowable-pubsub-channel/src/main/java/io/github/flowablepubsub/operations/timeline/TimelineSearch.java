@@ -7,10 +7,9 @@ import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.Timeline;
-import io.github.flowablepubsub.operations.instances.Definitions;
 import io.github.flowablepubsub.operations.instances.InstanceKeys;
-import io.github.flowablepubsub.operations.instances.WaitQuery;
 import io.github.flowablepubsub.store.ActionMapper;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper;
@@ -268,7 +267,7 @@ public final class TimelineSearch {
     static List<InstanceMapper.InstanceTable> instanceTables() {
         List<InstanceMapper.InstanceTable> tables =
                 new ArrayList<>(List.of(InstanceMapper.InstanceTable.ACT_RU_EXECUTION));
-        if (WaitQuery.hasCases()) {
+        if (Definitions.hasCases()) {
             tables.add(InstanceMapper.InstanceTable.ACT_CMMN_RU_CASE_INST);
             tables.add(InstanceMapper.InstanceTable.ACT_CMMN_HI_CASE_INST);
         }

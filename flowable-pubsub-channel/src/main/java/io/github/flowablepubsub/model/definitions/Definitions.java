@@ -1,8 +1,7 @@
-package io.github.flowablepubsub.operations.instances;
+package io.github.flowablepubsub.model.definitions;
 
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.model.definitions.StoredProcesses;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.DefinitionRow;
 import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
@@ -15,6 +14,8 @@ import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.SequenceFlow;
+import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
+import org.flowable.engine.impl.util.CommandContextUtil;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up models and their names, within a transaction. */
@@ -34,7 +35,7 @@ public final class Definitions {
     public static Map<String, DefinitionRow> rows(InboxSession session, Collection<String> definitions) {
         Map<String, DefinitionRow> rows = new HashMap<>();
         if (!definitions.isEmpty()) {
-            session.progress().definitions(definitions, WaitQuery.hasCases()).forEach(row -> rows.put(row.id(), row));
+            session.progress().definitions(definitions, hasCases()).forEach(row -> rows.put(row.id(), row));
         }
         return rows;
     }
@@ -77,5 +78,12 @@ public final class Definitions {
                 .map(FlowElement::getName)
                 .filter(name -> !name.isBlank())
                 .orElse(null);
+    }
+
+    /** Returns whether the app has a CMMN engine. */
+    public static boolean hasCases() {
+        return CommandContextUtil.getProcessEngineConfiguration()
+                .getEngineConfigurations()
+                .containsKey(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
     }
 }

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.operations.instances;
+package io.github.flowablepubsub.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SubscriptionKeysTest {
+class KeyGuessesTest {
 
     @ParameterizedTest
     @CsvSource(
@@ -33,7 +33,7 @@ class SubscriptionKeysTest {
     void theFieldOfAJsonVariableIsACandidateForTheKey(String stored, String key) {
         List<VariableText> variables = List.of(new VariableText("1", "1", "order", stored));
 
-        assertThat(SubscriptionKeys.combinations(Map.of("key", "${order.id}"), variables, null))
+        assertThat(KeyGuesses.combinations(Map.of("key", "${order.id}"), variables, null))
                 .contains(Map.of("key", key));
     }
 }
