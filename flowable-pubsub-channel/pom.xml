@@ -99,6 +99,14 @@
       <optional>true</optional>
     </dependency>
 
+    <!-- For an engine that Spring manages. Other apps need no Spring. -->
+    <dependency>
+      <groupId>org.flowable</groupId>
+      <artifactId>flowable-spring</artifactId>
+      <version>${flowable.version}</version>
+      <scope>provided</scope>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.flowable</groupId>
       <artifactId>flowable-cmmn-engine-configurator</artifactId>
@@ -145,13 +153,6 @@
     <dependency>
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- For JPA variables, also under Spring's transactions. -->
-    <dependency>
-      <groupId>org.flowable</groupId>
-      <artifactId>flowable-spring</artifactId>
-      <version>${flowable.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -12,6 +12,6 @@
   <properties>
     <flowable.version>6.8.1</flowable.version>
     <flowable.starter>flowable-spring-boot-starter-process</flowable.starter>
-    <test>AppTest</test>
+    <test>AppTest,OtherManagerCheck</test>
   </properties>
 </project>

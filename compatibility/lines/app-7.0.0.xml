@@ -12,5 +12,6 @@
   <properties>
     <flowable.version>7.0.0</flowable.version>
     <spring-boot.version>3.1.12</spring-boot.version>
+    <test>*Test,OtherManagerCheck</test>
   </properties>
 </project>

@@ -29,7 +29,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 class AppTest {
 
     private final PubSubServer pubSub = PubSubServer.start();
-    private ConfigurableApplicationContext app;
+    ConfigurableApplicationContext app;
     private RuntimeService runtime;
 
     /** Returns additional command-line arguments for the app, such as its database URL. */
@@ -95,9 +95,15 @@ class AppTest {
         assertEquals(0, jobs.createDeadLetterJobQuery().count());
     }
 
-    private String startOrder(String order) {
+    String startOrder(String order) {
         return runtime.startProcessInstanceByKey("order", order, Map.of("orderId", order))
                 .getId();
+    }
+
+    long instances(String order) {
+        return runtime.createProcessInstanceQuery()
+                .processInstanceBusinessKey(order)
+                .count();
     }
 
     private String complete(String order) {
@@ -112,12 +118,7 @@ class AppTest {
     }
 
     private void awaitOneInvoice(String order) {
-        await(
-                "the instance has ended",
-                () -> runtime.createProcessInstanceQuery()
-                                .processInstanceBusinessKey(order)
-                                .count()
-                        == 0);
+        await("the instance has ended", () -> instances(order) == 0);
         assertEquals(
                 1,
                 pubSub.published("invoices").stream()

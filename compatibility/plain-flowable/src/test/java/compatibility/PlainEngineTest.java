@@ -2,6 +2,7 @@ package compatibility;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
@@ -19,10 +20,23 @@ class PlainEngineTest {
 
     @Test
     void twoMessagesWithTheSameKeyBothTriggerTheWaitingInstance_andFireAUniqueStartOnce() {
+        deliverOn(new StandaloneInMemProcessEngineConfiguration());
+    }
+
+    /** The plugin begins this engine's transactions, in the package that also serves Spring's. */
+    @Test
+    void anEngineWithoutTransactionsNeedsNoSpring() {
+        assertThrows(
+                ClassNotFoundException.class, () -> Class.forName("org.springframework.transaction.TransactionStatus"));
+        var configuration = new StandaloneInMemProcessEngineConfiguration();
+        configuration.setTransactionsExternallyManaged(true);
+        deliverOn(configuration);
+    }
+
+    private static void deliverOn(StandaloneInMemProcessEngineConfiguration configuration) {
         try (PubSubServer pubSub = PubSubServer.start()) {
             pubSub.createTopic("orders");
             pubSub.createSubscription("orders-sub", "orders");
-            var configuration = new StandaloneInMemProcessEngineConfiguration();
             configuration.addConfigurator(new PubSubEngineConfigurator(new PubSubSettings()
                     .setModelCheckIgnore(List.of("START_TAKES_MESSAGES:invoice/start"))
                     .setConnection(PubSubConnection.toEmulator(PubSubServer.PROJECT, pubSub.endpoint()))));

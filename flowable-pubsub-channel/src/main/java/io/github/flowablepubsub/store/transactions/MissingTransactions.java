@@ -37,10 +37,22 @@ public final class MissingTransactions implements EngineLifecycleListener {
     private static final String COMMITS_AT_ITS_END = MissingTransactions.class.getName();
 
     private final AbstractEngineConfiguration processEngine;
+    private final boolean isSpringEngine;
     private volatile boolean needed;
 
     public MissingTransactions(AbstractEngineConfiguration processEngine) {
         this.processEngine = processEngine;
+        this.isSpringEngine = isSpringEngine(processEngine);
+    }
+
+    /** Spring is optional. No class that names one of its types may be loaded for another engine. */
+    private static boolean isSpringEngine(AbstractEngineConfiguration engine) {
+        try {
+            return Class.forName("org.flowable.common.spring.SpringEngineConfiguration")
+                    .isInstance(engine);
+        } catch (ClassNotFoundException | LinkageError absent) {
+            return false;
+        }
     }
 
     /** Returns whether the command may commit although the Spring transaction that gets its callbacks rolls back. */
@@ -69,7 +81,7 @@ public final class MissingTransactions implements EngineLifecycleListener {
     public void onEngineBuilt(Engine engine) {
         needed = processEngine.isTransactionsExternallyManaged()
                 && !isGlobal()
-                && (SpringTransaction.hasAnotherManager(processEngine) || runsInAutoCommitMode());
+                && ((isSpringEngine && SpringTransaction.hasAnotherManager(processEngine)) || runsInAutoCommitMode());
     }
 
     @Override
@@ -78,7 +90,7 @@ public final class MissingTransactions implements EngineLifecycleListener {
     /** Within a JTA transaction, MySQL's driver still reports auto-commit mode, and refuses a local commit. */
     private boolean isGlobal() {
         return processEngine.getTransactionContextFactory() instanceof JtaTransactionContextFactory
-                || SpringTransaction.isManagedByJta(processEngine);
+                || (isSpringEngine && SpringTransaction.isManagedByJta(processEngine));
     }
 
     private boolean runsInAutoCommitMode() {
@@ -105,19 +117,18 @@ public final class MissingTransactions implements EngineLifecycleListener {
         Connection connection = session.getConnection();
         DataSource source = session.getConfiguration().getEnvironment().getDataSource();
         boolean missing = connection.getAutoCommit();
-        boolean spring = SpringTransaction.manages(processEngine);
-        boolean synchronizes = spring && SpringTransaction.keepsSynchronizations();
+        boolean synchronizes = isSpringEngine && SpringTransaction.keepsSynchronizations();
         if (synchronizes && SpringTransaction.sharesConnectionsOf(source)) {
-            return openBesideSpring(command, flowables, source, missing);
+            return openWithSpring(command, flowables, source, missing);
         }
         if (missing) {
             OwnTransaction.beginWithin(command, connection);
             command.addAttribute(COMMITS_AT_ITS_END, true);
         }
-        return missing && spring && !synchronizes ? UnsynchronizedCommand.open(command, connection) : flowables;
+        return missing && isSpringEngine && !synchronizes ? UnsynchronizedCommand.open(command, connection) : flowables;
     }
 
-    private TransactionContext openBesideSpring(
+    private TransactionContext openWithSpring(
             CommandContext command, TransactionContext flowables, DataSource source, boolean missing)
             throws SQLException {
         if (missing) {
@@ -125,7 +136,8 @@ public final class MissingTransactions implements EngineLifecycleListener {
         } else if (command.getCommand() instanceof InboxCommand) {
             LockWaits.limit(command); // a look-up's action may hold rows of the app while Flowable flushes
         }
-        BesideSpring own = missing ? BesideSpring.begin(command, source) : BesideSpring.join(command, source);
+        ChainedTransaction own =
+                missing ? ChainedTransaction.begin(command, source) : ChainedTransaction.join(command, source);
         return new SpringCommand(command, flowables, processEngine, own);
     }
 

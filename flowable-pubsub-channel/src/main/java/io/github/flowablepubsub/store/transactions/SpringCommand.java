@@ -22,7 +22,7 @@ final class SpringCommand implements TransactionContext {
     private final CommandContext command;
     private final TransactionContext flowables;
     private final AbstractEngineConfiguration engine;
-    private final @Nullable BesideSpring own;
+    private final @Nullable ChainedTransaction own;
     private final ListMultimap<TransactionState, TransactionListener> held = ArrayListMultimap.create();
     private boolean flushed;
 
@@ -30,7 +30,7 @@ final class SpringCommand implements TransactionContext {
             CommandContext command,
             TransactionContext flowables,
             AbstractEngineConfiguration engine,
-            @Nullable BesideSpring own) {
+            @Nullable ChainedTransaction own) {
         this.command = command;
         this.flowables = flowables;
         this.engine = engine;

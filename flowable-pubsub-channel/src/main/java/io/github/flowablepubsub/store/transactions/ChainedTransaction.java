@@ -6,13 +6,15 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Ties an {@link OwnTransaction} to the thread's Spring transaction, which holds the writes to the app's database.
  * Ours commits right after Spring's. If that one fails, as when JPA flushes, a message is retried. The opposite
  * sequence would lose the app's writes.
  */
-final class BesideSpring implements SpringTransaction.Callbacks {
+final class ChainedTransaction implements TransactionSynchronization {
 
     /** The key among Spring's resources of the thread. Spring's own key is the data source. */
     private record Key(DataSource source) {}
@@ -21,25 +23,26 @@ final class BesideSpring implements SpringTransaction.Callbacks {
     private final OwnTransaction transaction;
     private final List<Runnable> afterLateCommit = new ArrayList<>();
 
-    private BesideSpring(Key key, OwnTransaction transaction) {
+    private ChainedTransaction(Key key, OwnTransaction transaction) {
         this.key = key;
         this.transaction = transaction;
     }
 
-    static BesideSpring begin(CommandContext command, DataSource source) throws SQLException {
+    static ChainedTransaction begin(CommandContext command, DataSource source) throws SQLException {
         OwnTransaction transaction = new OwnTransaction(SpringTransaction.holdConnection(source));
-        BesideSpring beside = new BesideSpring(new Key(source), transaction);
-        SpringTransaction.runFirst(beside);
-        beside.resume();
+        ChainedTransaction chained = new ChainedTransaction(new Key(source), transaction);
+        TransactionSynchronizationManager.registerSynchronization(chained);
+        chained.resume();
         transaction.begin(command);
-        return beside;
+        return chained;
     }
 
     /** Adds the command to the transaction that an earlier command has begun. Returns null if none is open. */
-    static @Nullable BesideSpring join(CommandContext command, DataSource source) throws SQLException {
-        if (SpringTransaction.resource(new Key(source)) instanceof BesideSpring beside && beside.transaction.isOpen()) {
-            beside.transaction.join(command);
-            return beside;
+    static @Nullable ChainedTransaction join(CommandContext command, DataSource source) throws SQLException {
+        if (TransactionSynchronizationManager.getResource(new Key(source)) instanceof ChainedTransaction chained
+                && chained.transaction.isOpen()) {
+            chained.transaction.join(command);
+            return chained;
         }
         return null;
     }
@@ -52,33 +55,40 @@ final class BesideSpring implements SpringTransaction.Callbacks {
         afterLateCommit.add(work);
     }
 
+    /** Runs before all other callbacks, and before Spring closes the shared connection. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
     @Override
     public void suspend() {
-        SpringTransaction.unbind(key);
+        TransactionSynchronizationManager.unbindResourceIfPossible(key);
     }
 
     @Override
     public void resume() {
-        SpringTransaction.unbind(key); // an ended transaction may still be bound
+        TransactionSynchronizationManager.unbindResourceIfPossible(key); // an ended transaction may still be bound
         if (transaction.isOpen()) {
-            SpringTransaction.bind(key, this);
+            TransactionSynchronizationManager.bindResource(key, this);
         }
     }
 
     @Override
-    public void beforeCommit() {
+    public void beforeCommit(boolean readOnly) {
         transaction.requireIntact();
     }
 
+    /** If this throws, Spring skips the other {@code afterCommit} callbacks, and the caller gets the exception. */
     @Override
     public void afterCommit() {
         transaction.commit();
     }
 
     @Override
-    public void afterCompletion(boolean committed) {
-        SpringTransaction.unbind(key);
-        if (committed && transaction.isOpen()) {
+    public void afterCompletion(int status) {
+        TransactionSynchronizationManager.unbindResourceIfPossible(key);
+        if (status == STATUS_COMMITTED && transaction.isOpen()) {
             transaction.commit();
             afterLateCommit.forEach(Runnable::run);
         }
