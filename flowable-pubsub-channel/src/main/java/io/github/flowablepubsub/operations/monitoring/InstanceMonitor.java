@@ -42,7 +42,7 @@ public final class InstanceMonitor {
 
     private final Map<Kind, PeriodicCheck<?>> checks = new EnumMap<>(Kind.class);
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final Turns turns = new Turns(TURN);
+    private final CheckLock lock = new CheckLock(TURN);
     private final LateJobCheck lateJobCheck;
     private final PeriodicCheck<OverdueCheck.Result> overdue;
     private final PeriodicCheck<Unsent> unsent;
@@ -92,7 +92,7 @@ public final class InstanceMonitor {
         PeriodicCheck<?> check = Objects.requireNonNull(checks.get(kind));
         check.due();
         try {
-            turns.run(() -> StatementTimeout.during(hangsAfter, check::run));
+            lock.run(() -> StatementTimeout.during(hangsAfter, check::run));
         } finally {
             notifyListeners();
         }

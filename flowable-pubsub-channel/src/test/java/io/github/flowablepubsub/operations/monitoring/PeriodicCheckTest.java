@@ -60,9 +60,9 @@ class PeriodicCheckTest {
 
     @Test
     void aCheckWaitsForTheRunningOne() throws Exception {
-        Turns turns = new Turns(LONG);
-        CountDownLatch end = hold(turns);
-        FutureTask<Void> second = task(turns, () -> {});
+        CheckLock lock = new CheckLock(LONG);
+        CountDownLatch end = hold(lock);
+        FutureTask<Void> second = task(lock, () -> {});
         Thread waiting = new Thread(second);
         waiting.start();
         await().until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
@@ -75,20 +75,20 @@ class PeriodicCheckTest {
 
     @Test
     void theTurnOfAHangingCheckExpires() throws Exception {
-        Turns turns = new Turns(Duration.ofMillis(50));
-        CountDownLatch end = hold(turns);
+        CheckLock lock = new CheckLock(Duration.ofMillis(50));
+        CountDownLatch end = hold(lock);
 
-        turns.run(check::run);
+        lock.run(check::run);
 
         assertThat(check.status(LONG).state()).isEqualTo(State.CURRENT);
         end.countDown();
     }
 
     /** Takes a turn on another thread, which hangs until the returned latch is released. */
-    private static CountDownLatch hold(Turns turns) throws InterruptedException {
+    private static CountDownLatch hold(CheckLock lock) throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch end = new CountDownLatch(1);
-        new Thread(task(turns, () -> {
+        new Thread(task(lock, () -> {
                     begun.countDown();
                     Uninterruptibles.awaitUninterruptibly(end);
                 }))
@@ -97,9 +97,9 @@ class PeriodicCheckTest {
         return end;
     }
 
-    private static FutureTask<Void> task(Turns turns, Runnable work) {
+    private static FutureTask<Void> task(CheckLock lock, Runnable work) {
         return new FutureTask<>(() -> {
-            turns.run(work);
+            lock.run(work);
             return null;
         });
     }

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  * Lets the checks run one after another, so that they usually need only one of the application's connections. A turn
  * expires, so one check that hangs does not hold up the others. Two do, or they could exhaust a small pool. Thread safe.
  */
-final class Turns {
+final class CheckLock {
     private final Semaphore connections = new Semaphore(2, /* fair= */ true);
     private final Duration length;
     private @Nullable Thread holder;
     private long expiresAt;
 
-    Turns(Duration length) {
+    CheckLock(Duration length) {
         this.length = length;
     }
 
