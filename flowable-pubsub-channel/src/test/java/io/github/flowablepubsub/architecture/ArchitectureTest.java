@@ -1,8 +1,10 @@
 package io.github.flowablepubsub.architecture;
 
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -13,12 +15,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks the dependency rules. Packages form layers in the order that {@code docs/contributing/architecture.md} lists
- * them, which also rules out cycles.
+ * Checks the dependency rules. The top-level packages form layers, in the order that
+ * {@code docs/contributing/architecture.md} lists them.
  */
 class ArchitectureTest {
 
@@ -36,17 +39,47 @@ class ArchitectureTest {
         assertThat(layers)
                 .as("the table of packages in %s", PAGE)
                 .containsExactlyInAnyOrderElementsOf(CLASSES.stream()
-                        .map(c -> part(c.getPackageName()))
+                        .map(c -> layer(c.getPackageName()))
                         .filter(name -> !name.isEmpty())
                         .collect(Collectors.toSet()));
         assertThat(CLASSES.stream()
                         .flatMap(c -> c.getDirectDependenciesFromSelf().stream())
                         .filter(d -> d.getTargetClass().getPackageName().startsWith(BASE))
-                        .filter(d -> layers.indexOf(part(d.getTargetClass().getPackageName()))
-                                < layers.indexOf(part(d.getOriginClass().getPackageName())))
+                        .filter(d -> layers.indexOf(layer(d.getTargetClass().getPackageName()))
+                                < layers.indexOf(layer(d.getOriginClass().getPackageName())))
                         .map(Dependency::getDescription))
                 .as("dependencies on a package that stands higher in %s", PAGE)
                 .isEmpty();
+    }
+
+    @Test
+    void noPackageOrSubPackageIsPartOfACycle() {
+        slices().matching(BASE + "(**)").should().beFreeOfCycles().check(CLASSES);
+    }
+
+    /** A reader of the message's path can ignore these two layers, however the table is sorted. */
+    @Test
+    void theMessagesPathDependsNeitherOnOperationsNorOnTheModelCheck() {
+        assertThat(layersThatUse("operations")).containsExactlyInAnyOrder("engine", "operations");
+        assertThat(layersThatUse("modelcheck")).containsExactlyInAnyOrder("engine", "operations", "modelcheck");
+    }
+
+    @Test
+    void theTimerHoldDoesNotDependOnTheConsolesQueries() {
+        assertThat(classesThatUse(BASE + "operations.instances.").map(JavaClass::getPackageName))
+                .isNotEmpty()
+                .doesNotContain(BASE + "engine.timers");
+    }
+
+    private static Stream<String> layersThatUse(String layer) {
+        return classesThatUse(BASE + layer + ".")
+                .map(c -> layer(c.getPackageName()))
+                .distinct();
+    }
+
+    private static Stream<JavaClass> classesThatUse(String prefix) {
+        return CLASSES.stream().filter(c -> c.getDirectDependenciesFromSelf().stream()
+                .anyMatch(d -> d.getTargetClass().getName().startsWith(prefix)));
     }
 
     private static List<String> layersFromTopToBottom() throws IOException {
@@ -63,21 +96,9 @@ class ArchitectureTest {
     @Test
     void messageHandlingUsesOnlyTheDatabaseClock() {
         assertThat(CLASSES.stream()
-                        .filter(c -> Set.of(
-                                        "inbox",
-                                        "store",
-                                        "correlation",
-                                        "delivery",
-                                        "capacity",
-                                        "relay",
-                                        "wakeup",
-                                        "operations",
-                                        "monitoring",
-                                        "diagram",
-                                        "timeline",
-                                        "instances",
-                                        "retention")
-                                .contains(part(c.getPackageName())))
+                        .filter(c -> Set.of("inbox", "store", "delivery", "operations")
+                                        .contains(layer(c.getPackageName()))
+                                || c.getPackageName().endsWith(".capacity"))
                         .filter(c -> !c.isEquivalentTo(TableState.class))
                         .flatMap(c -> c.getMethodCallsFromSelf().stream())
                         .filter(call -> call.getName().equals("currentTimeMillis")
@@ -90,23 +111,20 @@ class ArchitectureTest {
 
     @Test
     void noClassDependsOnJackson3() {
-        assertThat(CLASSES.stream()
-                        .flatMap(c -> c.getDirectDependenciesFromSelf().stream())
-                        .map(d -> d.getTargetClass().getName())
-                        .filter(name -> name.startsWith("tools.jackson")))
-                .isEmpty();
+        assertThat(classesThatUse("tools.jackson")).isEmpty();
     }
 
+    /** Spring is optional. These classes are loaded only for an engine that Spring manages. */
     @Test
-    void theChannelModuleDoesNotDependOnSpring() {
-        assertThat(CLASSES.stream()
-                        .flatMap(c -> c.getDirectDependenciesFromSelf().stream())
-                        .map(d -> d.getTargetClass().getName())
-                        .filter(name -> name.startsWith("org.springframework")))
-                .isEmpty();
+    void onlyTheClassesOfSpringsTransactionsDependOnSpring() {
+        assertThat(Stream.concat(classesThatUse("org.springframework"), classesThatUse("org.flowable.common.spring"))
+                        .map(JavaClass::getSimpleName))
+                .containsOnly("SpringTransaction", "ChainedTransaction");
     }
 
-    private static String part(String packageName) {
-        return packageName.startsWith(BASE) ? packageName.substring(BASE.length()) : "";
+    private static String layer(String packageName) {
+        return packageName.startsWith(BASE)
+                ? packageName.substring(BASE.length()).replaceFirst("\\..*", "")
+                : "";
     }
 }

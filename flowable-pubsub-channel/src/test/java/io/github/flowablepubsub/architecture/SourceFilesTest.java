@@ -56,6 +56,7 @@ class SourceFilesTest {
                 Repository.ROOT.resolve("docs/contributing/checklists.md"),
                 Repository.ROOT.resolve("docs/contributing/tests.md"),
                 Repository.ROOT.resolve("docs/contributing/limits.md"),
+                Repository.ROOT.resolve("docs/contributing/console.md"),
                 Repository.ROOT.resolve("docs/contributing/architecture.md")));
         sources.stream().filter(file -> file.endsWith("package-info.java")).forEach(guides::add);
         for (Path guide : guides) {
