@@ -26,6 +26,15 @@ class ApplicationDefaultsTest {
     }
 
     @Test
+    void anApplicationDurationWithoutUnitIsInMilliseconds() {
+        ChannelPolicy policy = new ChannelConfigReader(
+                        text -> text, Map.of("policy.buffer.time-to-live", "0", "policy.retry.initial-delay", 500))
+                .defaultPolicy();
+        assertThat(policy.buffer().timeToLive()).isZero();
+        assertThat(policy.retry().initialDelay()).hasMillis(500);
+    }
+
+    @Test
     void perEventOptionsOverrideTheChannelFile_whichOverridesApplicationAndBuiltInDefaults() {
         ChannelConfig channel = parse(
                 Map.of(

@@ -9,8 +9,8 @@ import io.github.flowablepubsub.channel.ChannelPolicy.OnNoMatch;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Channel files that release 6570609 accepted stay deployable. */
-class EarlierOptionsTest {
+/** Tests how the options for parking, conflicts, ordering and the backlog limit are read. */
+class ParkingAndBacklogOptionsTest {
     private final ChannelFiles files = new ChannelFiles();
 
     private static void hasAllOptions(ChannelConfig config) {
@@ -23,7 +23,7 @@ class EarlierOptionsTest {
     }
 
     @Test
-    void optionsOfAnEarlierReleaseAreAcceptedInTheFile() {
+    void theOptionsAreAcceptedInTheFile() {
         hasAllOptions(files.parse(fileWith(
                 "'description': ' ', 'consumer': {'pauseAtBacklog': 500.0}",
                 "'policy': {'order': 'strict', 'deduplication': {'onConflict': 'ignore'}",
@@ -31,7 +31,7 @@ class EarlierOptionsTest {
     }
 
     @Test
-    void optionsOfAnEarlierReleaseAreAcceptedAsApplicationProperties() {
+    void theOptionsAreAcceptedAsApplicationProperties() {
         Map<String, String> properties = Map.of(
                 "policy.order",
                 "strict",
@@ -58,14 +58,5 @@ class EarlierOptionsTest {
     void theOptionToHoldBackMessagesAfterAParkedMessageCannotBeSetPerEvent() {
         assertThat(files.refusal(fileWith("'policy': {'events': {'a': {'parking': {'laterMessages': 'wait'}}}}")))
                 .contains("can't differ between events");
-    }
-
-    @Test
-    void anApplicationDurationWithoutUnitIsInMilliseconds() {
-        ChannelPolicy policy = new ChannelConfigReader(
-                        text -> text, Map.of("policy.buffer.time-to-live", "0", "policy.retry.initial-delay", 500))
-                .defaultPolicy();
-        assertThat(policy.buffer().timeToLive()).isZero();
-        assertThat(policy.retry().initialDelay()).hasMillis(500);
     }
 }

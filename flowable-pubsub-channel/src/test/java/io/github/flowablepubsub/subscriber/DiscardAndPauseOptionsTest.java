@@ -22,12 +22,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that the channel options of an earlier release (commit 6570609) still work. {@code OldestFirstContract} tests
- * the options that hold messages back.
+ * Tests {@code onUnknownEvent}, {@code onConflict} and {@code pauseAtBacklog} on a running channel.
+ * {@code OldestFirstContract} tests the options that hold messages back.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("safe-before-ack")
-class RestoredOptionsTest {
+class DiscardAndPauseOptionsTest {
     private final Lab lab = Lab.start(TestDatabase.H2);
 
     @BeforeAll
