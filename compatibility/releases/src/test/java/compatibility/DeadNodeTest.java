@@ -10,10 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Runs a node of the latest release, which may have no heartbeat, beside a new node that dies and one that survives. */
+/** Checks that a new node reads the heartbeats of both builds: it releases a dead node's jobs, and no others. */
 class DeadNodeTest {
 
     private static final int THREADS = 8;
@@ -30,29 +31,31 @@ class DeadNodeTest {
         pubSub.close();
     }
 
-    @Test
-    void anOldNodeKeepsItsJobs_andRunsThoseOfADeadNewNode() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"LATEST, CURRENT", "CURRENT, LATEST"})
+    void aBusyNodeKeepsItsJobs_andRunsThoseOfADeadNodeOfTheOtherBuild(Release busyBuild, Release dyingBuild)
+            throws IOException {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.builder()
                 .setPGStartupWait(Duration.ofMinutes(1))
                 .start()) {
             url = postgres.getJdbcUrl("postgres", "postgres");
             sql = new JdbcTemplate(postgres.getPostgresDatabase());
             sql.execute("create table BEGUN (OWNER_ varchar(64))");
-            Process old = start(Release.LATEST, "old", THREADS + QUEUED);
+            Process busy = start(busyBuild, "busy", THREADS + QUEUED);
             awaitCount("BEGUN", THREADS);
-            awaitCount("ACT_RU_JOB where LOCK_OWNER_ = 'old'", THREADS + QUEUED);
-            List<String> before = locksOfOldNode();
-            Process dying = start(Release.CURRENT, "dying", 2);
+            awaitCount("ACT_RU_JOB where LOCK_OWNER_ = 'busy'", THREADS + QUEUED);
+            List<String> before = locksOfBusyNode();
+            Process dying = start(dyingBuild, "dying", 2);
             awaitCount("BEGUN where OWNER_ = 'dying'", 2);
 
             dying.destroyForcibly().onExit().join();
             start(Release.CURRENT, "survivor", 0);
 
             awaitCount("ACT_GE_PROPERTY where VALUE_ = 'dying'", 0);
-            assertThat(locksOfOldNode()).containsAll(before);
-            old.outputWriter().append('\n').flush();
+            assertThat(locksOfBusyNode()).containsAll(before);
+            busy.outputWriter().append('\n').flush();
             awaitCount("ACT_RU_TASK", THREADS + QUEUED + 2);
-            assertThat(count("BEGUN where OWNER_ = 'old'")).isEqualTo(THREADS + QUEUED + 2);
+            assertThat(count("BEGUN where OWNER_ = 'busy'")).isEqualTo(THREADS + QUEUED + 2);
         }
     }
 
@@ -66,9 +69,9 @@ class DeadNodeTest {
         return node;
     }
 
-    private List<String> locksOfOldNode() {
+    private List<String> locksOfBusyNode() {
         return sql.queryForList(
-                "select concat(ID_, ' ', REV_) from ACT_RU_JOB where LOCK_OWNER_ = 'old'", String.class);
+                "select concat(ID_, ' ', REV_) from ACT_RU_JOB where LOCK_OWNER_ = 'busy'", String.class);
     }
 
     private void awaitCount(String rows, int expected) {

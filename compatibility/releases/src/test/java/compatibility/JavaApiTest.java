@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks the promise of {@code docs/api.md}: the latest release's supported types keep their names, and the members
- * that its user pages show keep working. What that release has deprecated is exempt.
+ * that its user pages show keep working.
  */
 class JavaApiTest {
 
@@ -47,8 +47,7 @@ class JavaApiTest {
         Set<String> listedThen = listedTypes(Release.LATEST);
         released = types.stream()
                 .filter(type -> isIn(listedThen, type.getFullyQualifiedName()))
-                .filter(type ->
-                        type.getOldClass().filter(JavaApiTest::isPromised).isPresent())
+                .filter(type -> type.getOldClass().filter(JavaApiTest::isPublic).isPresent())
                 .toList();
     }
 
@@ -132,12 +131,12 @@ class JavaApiTest {
             String name = type.getFullyQualifiedName();
             addBreaks(breaks, name, type);
             CtClass before = type.getOldClass().orElseThrow();
-            if (isPromised(before.getSuperclass())) {
+            if (isPublic(before.getSuperclass())) {
                 addBreaks(breaks, name, type.getSuperclass());
             }
             for (CtClass declared : before.getInterfaces()) {
                 type.getInterfaces().stream()
-                        .filter(each -> each.getFullyQualifiedName().equals(declared.getName()) && isPromised(declared))
+                        .filter(each -> each.getFullyQualifiedName().equals(declared.getName()) && isPublic(declared))
                         .forEach(each -> addBreaks(breaks, name + " implements " + declared.getName(), each));
             }
             BiConsumer<Optional<? extends CtMember>, JApiCompatibility> check =
@@ -188,13 +187,8 @@ class JavaApiTest {
 
     /** A page need not name an abstract method, because a lambda implements it. */
     private static boolean isPromised(CtMember member, UserPages pages) {
-        return !member.hasAnnotation(Deprecated.class)
-                && !namesInternalType(member.getSignature().replace('/', '.'))
+        return !namesInternalType(member.getSignature().replace('/', '.'))
                 && (Modifier.isAbstract(member.getModifiers()) || pages.show(member));
-    }
-
-    private static boolean isPromised(CtClass type) {
-        return isPublic(type) && !isDeprecated(type);
     }
 
     /** The test kit has an annotation of its own, because it is built before the channel. */
@@ -207,15 +201,6 @@ class JavaApiTest {
 
     private static boolean isSealed(CtClass type) {
         return type.getAttribute("PermittedSubclasses") != null;
-    }
-
-    private static boolean isDeprecated(CtClass type) {
-        try {
-            return type.hasAnnotation(Deprecated.class)
-                    || (type.getDeclaringClass() != null && isDeprecated(type.getDeclaringClass()));
-        } catch (NotFoundException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     private static List<String> missing(Stream<String> names, Stream<CtClass> types) {

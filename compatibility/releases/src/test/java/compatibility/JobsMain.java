@@ -15,8 +15,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * Runs a node of any release, and starts orders whose step blocks until a line arrives on the standard input. The
- * arguments are the database's URL, the lock owner, and the number of orders. Without orders, the executor is off.
+ * Runs a node of either build, and starts orders whose step blocks until a line arrives on the standard input. The
+ * arguments are the database's URL, the lock owner, and the number of orders. A node without orders runs no jobs,
+ * and is the only one that releases the jobs of dead nodes.
  */
 public final class JobsMain {
 
@@ -47,7 +48,7 @@ public final class JobsMain {
         end.await();
     }
 
-    public static void main(String[] args) throws IOException, IllegalAccessException {
+    public static void main(String[] args) throws IOException, ReflectiveOperationException {
         JobsMain step = new JobsMain(args[0], args[1]);
         int orders = Integer.parseInt(args[2]);
         var pool = new HikariDataSource();
@@ -64,7 +65,8 @@ public final class JobsMain {
         configuration.getAsyncExecutorConfiguration().setLockOwner(args[1]);
         configuration.getAsyncExecutorConfiguration().setDefaultTimerJobAcquireWaitTime(Duration.ofMillis(200));
         configuration.getAsyncExecutorConfiguration().setDefaultAsyncJobAcquireWaitTime(Duration.ofMillis(200));
-        configuration.addConfigurator(new PubSubEngineConfigurator(withFastHeartbeat(new PubSubSettings())));
+        PubSubSettings settings = new PubSubSettings().setReleaseDeadNodeJobs(orders == 0);
+        configuration.addConfigurator(new PubSubEngineConfigurator(withFastHeartbeat(settings)));
         ProcessEngine engine = configuration.buildProcessEngine();
         engine.getRepositoryService()
                 .createDeployment()
@@ -79,14 +81,11 @@ public final class JobsMain {
         Runtime.getRuntime().halt(0);
     }
 
-    /** Lets a node count as silent after four seconds, in the builds that have a heartbeat. */
-    private static PubSubSettings withFastHeartbeat(PubSubSettings settings) throws IllegalAccessException {
-        for (Field field : PubSubSettings.class.getDeclaredFields()) {
-            if (field.getName().equals("heartbeatInterval")) {
-                field.setAccessible(true);
-                field.set(settings, Duration.ofMillis(200));
-            }
-        }
+    /** Lets a node count as silent after four seconds. The interval has no setter. */
+    private static PubSubSettings withFastHeartbeat(PubSubSettings settings) throws ReflectiveOperationException {
+        Field interval = PubSubSettings.class.getDeclaredField("heartbeatInterval");
+        interval.setAccessible(true);
+        interval.set(settings, Duration.ofMillis(200));
         return settings;
     }
 }

@@ -37,7 +37,8 @@ enum Release {
     SCHEMA_4_FIRST_WITH_TOKEN_CHECK("cf200a7e"),
     SCHEMA_4_LAST_BEFORE_RELEASE("c847bda2"),
     SCHEMA_4_FIRST_RELEASE("cb939c26"),
-    LATEST("cb939c26"),
+    SCHEMA_4_REVISION_3("d2097217"),
+    LATEST("d2097217"),
     CURRENT("current");
 
     static final Path STORED = Path.of("stored");

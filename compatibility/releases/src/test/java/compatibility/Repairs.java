@@ -41,6 +41,10 @@ final class Repairs implements AutoCloseable {
     static final String TENANT = "north";
     static final String OPERATOR = "operator";
 
+    /** The attributes by which a channel without a deduplication key recognizes a repeat. */
+    static final List<Map<String, String>> EVENT_IDS =
+            List.of(Map.of("flowable-event-id", "sent"), Map.of("ce-source", "/shop", "ce-id", "7"));
+
     final PubSubServer pubSub = PubSubServer.start();
     final ProcessEngine engine;
     final PubSubInboxService inbox;
@@ -56,8 +60,10 @@ final class Repairs implements AutoCloseable {
     }
 
     Repairs(String url) {
-        pubSub.createTopic("orders");
-        pubSub.createSubscription("orders-sub", "orders");
+        for (String topic : List.of("orders", "parcels")) {
+            pubSub.createTopic(topic);
+            pubSub.createSubscription(topic + "-sub", topic);
+        }
         var plugin = new PubSubEngineConfigurator(new PubSubSettings()
                 .setModelCheckMode(ModelCheckMode.WARN) // some repairs need a faulty model
                 .setConnection(PubSubConnection.toEmulator(PubSubServer.PROJECT, pubSub.endpoint())));
@@ -85,6 +91,7 @@ final class Repairs implements AutoCloseable {
     void play() {
         deploy(
                 "repairs.channel",
+                "default-deduplication.channel",
                 "eventregistry/itemShipped.event",
                 "processes/order.bpmn20.xml",
                 "double-token.bpmn20.xml");
@@ -94,7 +101,18 @@ final class Repairs implements AutoCloseable {
         discardInBulk();
         ship("spam", MessageState.DISCARDED);
         engine.getRuntimeService().removeVariable(start("order", "failing"), "shipped");
-        ship("failing", MessageState.PARKED);
+        InboxMessage failing = ship("failing", MessageState.PARKED);
+        assertDone(inbox.retry(failing.seen(), OPERATOR));
+        awaitRow(failing.messageId(), MessageState.PARKED);
+        deduplicateByDefaultAndRetryAConflict();
+    }
+
+    private void deduplicateByDefaultAndRetryAConflict() {
+        start("order", "parcel");
+        EVENT_IDS.forEach(id -> awaitRow(publishParcel(id, "book"), MessageState.DONE));
+        InboxMessage conflict = awaitRow(publishParcel(EVENT_IDS.getFirst(), "pen"), MessageState.PARKED);
+        assertDone(inbox.retry(conflict.seen(), OPERATOR));
+        awaitRow(conflict.messageId(), MessageState.DONE);
     }
 
     private void enterAfterAFilteredMessage() {
@@ -166,6 +184,10 @@ final class Repairs implements AutoCloseable {
     String publish(String eventId, String body) {
         return pubSub.publish(
                 "orders", body.getBytes(StandardCharsets.UTF_8), Map.of("flowable-event-id", eventId), "");
+    }
+
+    String publishParcel(Map<String, String> eventId, String item) {
+        return pubSub.publish("parcels", "{\"order\": \"parcel\", \"item\": \"%s\"}".formatted(item), eventId);
     }
 
     InboxMessage awaitRow(String messageId, MessageState state) {

@@ -94,13 +94,15 @@ class RollbackTest extends Deployments {
         stop(Release.CURRENT);
         dropUnackedMessages();
 
-        for (String page : List.of("troubleshooting", "monitoring", "operations", "modelling", "upgrading")) {
-            Release.LATEST.documentedSql("docs/" + page + ".md", "(?!rollback)[\\w -]+").stream()
+        for (String page :
+                List.of("troubleshooting", "monitoring", "operations", "modelling", "erasing-data", "upgrading")) {
+            Release.LATEST.documentedSql("docs/" + page + ".md", "(?!rollback|remove)[\\w -]+").stream()
                     .map(RollbackTest::asStatement)
                     .forEach(shipments.jdbc::execute);
         }
 
-        // The last page's SQL removes the plugin.
+        // Runs last, because it drops the tables.
+        Release.LATEST.documentedSql("docs/upgrading.md", "remove").forEach(shipments.jdbc::execute);
         start(Release.CURRENT);
         assertThat(shipments.rows()).isEmpty();
         stop(Release.CURRENT);

@@ -1,6 +1,7 @@
 package compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -31,7 +32,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  * must write the same phrases as earlier builds, and must understand their recorded rows.
  */
 @ParameterizedClass
-@EnumSource(names = {"SCHEMA_4_SECOND_WITH_LOCK", "SCHEMA_4_FIRST_RELEASE"})
+@EnumSource(names = {"SCHEMA_4_SECOND_WITH_LOCK", "SCHEMA_4_FIRST_RELEASE", "SCHEMA_4_REVISION_3"})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StoredPhrasesTest {
 
@@ -89,6 +90,19 @@ class StoredPhrasesTest {
                     .as(database)
                     .anyMatch(text -> text != null && text.matches(phrase), phrase);
         }
+    }
+
+    @Order(2)
+    @ParameterizedTest
+    @CsvSource({
+        "FLW_PUBSUB_DEDUP, DEDUP_KEY_, north/itemShipped/flowable-event-id sent",
+        "FLW_PUBSUB_DEDUP, DEDUP_KEY_, north/itemShipped/CloudEvent /shop 7",
+        "FLW_PUBSUB_INBOX, RECHECK_, COPIES",
+        "FLW_PUBSUB_INBOX, RECHECK_, ACCEPTED"
+    })
+    void textsSinceRevision3KeepTheirFormat(String table, String column, String phrase) {
+        assumeRevision3();
+        textsStoredInTheDatabaseKeepTheFormatOfAnEarlierRelease(table, column, phrase);
     }
 
     @Test
@@ -150,6 +164,23 @@ class StoredPhrasesTest {
         assertThat(jdbc(recorded).queryForList("select MESSAGE_ID_ from FLW_PUBSUB_INBOX", String.class))
                 .isNotEmpty()
                 .doesNotContain(id);
+    }
+
+    @Test
+    void aChannelWithoutADeduplicationKeyRecognizesTheEventIdsThatAnOldReleaseStored() {
+        assumeRevision3();
+        List<String> ids = Repairs.EVENT_IDS.stream()
+                .map(id -> upgraded.publishParcel(id, "book"))
+                .toList();
+        upgraded.pubSub.awaitEmpty("parcels-sub", Duration.ofMinutes(1));
+
+        assertThat(jdbc(recorded).queryForList("select MESSAGE_ID_ from FLW_PUBSUB_INBOX", String.class))
+                .isNotEmpty()
+                .doesNotContainAnyElementsOf(ids);
+    }
+
+    private void assumeRevision3() {
+        assumeTrue(release.compareTo(Release.SCHEMA_4_REVISION_3) >= 0, "Earlier builds did not store these texts");
     }
 
     private static List<InboxMessage> filtered() {
