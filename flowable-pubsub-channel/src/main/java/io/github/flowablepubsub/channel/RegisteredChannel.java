@@ -3,6 +3,7 @@ package io.github.flowablepubsub.channel;
 import com.google.protobuf.ByteString;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.model.ChannelCoverage;
 import io.github.flowablepubsub.reading.Compression;
 import io.github.flowablepubsub.reading.SchemaDecoder;
 import java.util.Set;
@@ -31,6 +32,14 @@ public record RegisteredChannel(
     /** Returns whether the channel is deployed for this tenant or for none, or gives its events a tenant itself. */
     public boolean isMeantFor(String tenant) {
         return id.tenantId().isEmpty() || id.tenantId().equals(tenant) || config.hasTenants();
+    }
+
+    public ChannelCoverage coverage() {
+        var target = config.correlation();
+        return target == null
+                ? new ChannelCoverage(this::isMeantFor, config::mayBring, null, Set.of())
+                : new ChannelCoverage(
+                        this::isMeantFor, config::mayBring, target.processDefinitionKey(), target.messages());
     }
 
     public InboundEventProcessingPipeline pipeline() {

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.modelcheck;
 
 import static com.google.common.base.Strings.isNullOrEmpty;
 
+import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.support.version.BpmnElements;
 import java.util.Collection;
 import java.util.List;
@@ -63,7 +64,7 @@ record ApiTrigger(String description, List<String> names) {
 
     private static boolean isPlainStart(FlowNode node) {
         return node instanceof StartEvent start
-                && start.getSubProcess() == null
+                && Bpmn.isProcessStart(start)
                 && start.getEventDefinitions().isEmpty();
     }
 

@@ -1,10 +1,10 @@
 package io.github.flowablepubsub.publisher;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.model.Bpmn;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.flowable.bpmn.model.ExtensionElement;
 import org.flowable.bpmn.model.SendEventServiceTask;
 import org.jspecify.annotations.Nullable;
 
@@ -16,10 +16,7 @@ public final class SendTasks {
 
     /** Returns the task's channel keys, separated by commas. */
     public static String channelKeys(SendEventServiceTask task) {
-        return task.getExtensionElements().getOrDefault("channelKey", List.of()).stream()
-                .findFirst()
-                .map(ExtensionElement::getElementText)
-                .orElse("");
+        return Bpmn.extensions(task).text("channelKey");
     }
 
     /**

@@ -19,8 +19,8 @@ import org.flowable.cmmn.engine.impl.eventregistry.CmmnEventRegistryEventConsume
 import org.flowable.cmmn.engine.impl.persistence.entity.CaseInstanceEntity;
 import org.flowable.cmmn.engine.impl.persistence.entity.PlanItemInstanceEntity;
 import org.flowable.cmmn.engine.impl.repository.CaseDefinitionUtil;
+import org.flowable.cmmn.model.Case;
 import org.flowable.cmmn.model.EventListener;
-import org.flowable.cmmn.model.ExtensionElement;
 import org.flowable.cmmn.model.GenericEventListener;
 import org.flowable.common.engine.api.constant.ReferenceTypes;
 import org.flowable.common.engine.impl.persistence.cache.EntityCache;
@@ -126,15 +126,9 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
         }
     }
 
-    static @Nullable String startConfiguration(String caseDefinitionId) {
-        return CaseDefinitionUtil.getCmmnModel(caseDefinitionId)
-                .getCaseById(definitionKey(caseDefinitionId))
-                .getExtensionElements()
-                .getOrDefault("startEventCorrelationConfiguration", List.of())
-                .stream()
-                .findFirst()
-                .map(ExtensionElement::getElementText)
-                .orElse(null);
+    static Receiver.Role startRole(String caseDefinitionId) {
+        Case model = CaseDefinitionUtil.getCmmnModel(caseDefinitionId).getCaseById(definitionKey(caseDefinitionId));
+        return Cmmn.extensions(model).startRole();
     }
 
     @Nullable
@@ -154,11 +148,7 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
     }
 
     Stream<@Nullable String> awaitedEvents(String caseDefinitionId) {
-        return CaseDefinitionUtil.getCase(caseDefinitionId)
-                .getPlanModel()
-                .findPlanItemDefinitionsOfType(GenericEventListener.class, true)
-                .stream()
-                .map(GenericEventListener::getEventType);
+        return Cmmn.listeners(CaseDefinitionUtil.getCase(caseDefinitionId)).map(GenericEventListener::getEventType);
     }
 
     /**

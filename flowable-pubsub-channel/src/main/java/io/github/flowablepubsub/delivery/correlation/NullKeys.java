@@ -2,15 +2,13 @@ package io.github.flowablepubsub.delivery.correlation;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.model.Bpmn;
+import io.github.flowablepubsub.model.Cmmn;
 import io.github.flowablepubsub.model.Expressions;
 import io.github.flowablepubsub.store.AfterCommit;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Texts;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.Process;
@@ -34,8 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class NullKeys extends AbstractFlowableEventListener {
 
     private static final Logger log = LoggerFactory.getLogger(NullKeys.class);
-
-    private static final String PARAMETER = "eventCorrelationParameter";
 
     /**
      * The BPMN or CMMN element that created an event subscription.
@@ -116,16 +112,12 @@ public final class NullKeys extends AbstractFlowableEventListener {
         }
         Process process = ProcessDefinitionUtil.getProcess(definition);
         FlowElement element = process.getFlowElement(subscription.getActivityId(), true);
-        if (element == null) {
-            return null;
-        }
-        return new Element(process.getId(), element.getId(), Bpmn.parametersOf(element));
-    }
-
-    private static void put(Map<String, String> parameters, @Nullable String name, @Nullable String value) {
-        if (name != null) {
-            parameters.put(name, Objects.requireNonNullElse(value, ""));
-        }
+        return element == null
+                ? null
+                : new Element(
+                        process.getId(),
+                        element.getId(),
+                        Bpmn.extensions(element).correlation());
     }
 
     @Override
@@ -143,13 +135,10 @@ public final class NullKeys extends AbstractFlowableEventListener {
                 return null;
             }
             PlanItemDefinition listener = item.getPlanItem().getPlanItemDefinition();
-            Map<String, String> parameters = new TreeMap<>();
-            listener.getExtensionElements()
-                    .getOrDefault(PARAMETER, List.of())
-                    .forEach(each -> put(
-                            parameters, each.getAttributeValue(null, "name"), each.getAttributeValue(null, "value")));
             return new Element(
-                    CaseDefinitionUtil.getCase(item.getCaseDefinitionId()).getId(), listener.getId(), parameters);
+                    CaseDefinitionUtil.getCase(item.getCaseDefinitionId()).getId(),
+                    listener.getId(),
+                    Cmmn.extensions(listener).correlation());
         }
     }
 }

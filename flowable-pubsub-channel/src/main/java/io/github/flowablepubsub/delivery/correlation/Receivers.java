@@ -8,13 +8,13 @@ import io.github.flowablepubsub.channel.pipeline.MessageKeys;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.model.Receiver;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.model.definitions.StoredCases;
 import io.github.flowablepubsub.model.definitions.StoredProcesses;
 import io.github.flowablepubsub.model.definitions.UnreadableDefinitions;
 import io.github.flowablepubsub.store.EngineMapper;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;
-import io.github.flowablepubsub.support.version.BpmnElements;
 import io.github.flowablepubsub.support.version.TenantFallback;
 import java.util.Collection;
 import java.util.Collections;
@@ -25,9 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.flowable.bpmn.model.BoundaryEvent;
 import org.flowable.bpmn.model.FlowElement;
-import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.bpmn.model.StartEvent;
 import org.flowable.common.engine.api.FlowableIllegalStateException;
@@ -35,7 +33,6 @@ import org.flowable.common.engine.api.constant.ReferenceTypes;
 import org.flowable.common.engine.api.scope.ScopeTypes;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
-import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.impl.eventregistry.BpmnEventRegistryEventConsumer;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
@@ -156,22 +153,12 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                                 "many", configurations));
     }
 
-    /**
-     * Returns the CMMN engine's configuration; null if there is none. Not cached, because that engine may be built
-     * later.
-     */
-    private @Nullable Object cmmnEngine() {
-        return processEngineConfiguration
-                .getEngineConfigurations()
-                .get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
-    }
-
     boolean hasCases() {
-        return cmmnEngine() != null;
+        return Definitions.cmmnEngine(engine()) != null;
     }
 
     CmmnReceivers cases() {
-        return new CmmnReceivers(Objects.requireNonNull(cmmnEngine()));
+        return new CmmnReceivers(Objects.requireNonNull(Definitions.cmmnEngine(engine())));
     }
 
     static boolean isCase(EventSubscription subscription) {
@@ -239,7 +226,9 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     /** Loads the details of an event subscription that are shown to operators. */
     Subscription details(EventSubscription subscription) {
         String instance = instance(subscription);
-        FlowElement element = element(subscription);
+        FlowElement element = isCase(subscription)
+                ? null
+                : StoredProcesses.element(definitionId(subscription), subscription.getActivityId());
         return new Subscription(
                 subscription.getId(),
                 subscription.getEventType(),
@@ -251,31 +240,12 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
                 subscription.getActivityId(),
                 instance == null ? null : businessKey(subscription, instance),
                 subscription.getCreated().toInstant(),
-                element == null
-                                || element.getName() == null
-                                || element.getName().isBlank()
-                        ? null
-                        : element.getName(),
-                instance != null && isNonInterrupting(element));
-    }
-
-    private static boolean isNonInterrupting(@Nullable FlowElement element) {
-        return (element instanceof BoundaryEvent boundary && !boundary.isCancelActivity())
-                || (element instanceof StartEvent start && !start.isInterrupting());
-    }
-
-    private @Nullable FlowElement element(EventSubscription subscription) {
-        String definition = definitionId(subscription);
-        if (isCase(subscription) || definition == null || subscription.getActivityId() == null) {
-            return null;
-        }
-        return StoredProcesses.process(definition)
-                .map(process -> process.getFlowElement(subscription.getActivityId(), true))
-                .orElse(null);
+                Bpmn.name(element),
+                Bpmn.isNonInterrupting(element));
     }
 
     /**
-     * Returns the element that a trigger would run, as the model check sees it; null if the receiver has just ended, or
+     * Returns the element that a trigger would run; null if the receiver has just ended, or
      * its model can't be read.
      */
     @Nullable
@@ -290,12 +260,12 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     }
 
     private static @Nullable Receiver receiver(String definition, @Nullable String activity) {
-        FlowElement element = StoredProcesses.process(definition)
+        return StoredProcesses.process(definition)
                 .map(process -> Strings.isNullOrEmpty(activity)
                         ? process.getInitialFlowElement()
                         : process.getFlowElement(activity, true))
+                .map(Bpmn::receiver)
                 .orElse(null);
-        return element instanceof FlowNode node ? Bpmn.receiver(node) : null;
     }
 
     private @Nullable String businessKey(EventSubscription waiting, String instanceId) {
@@ -460,7 +430,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         return ProcessDefinitionUtil.getProcess(processDefinitionId)
                 .findFlowElementsOfType(StartEvent.class, false)
                 .stream()
-                .map(BpmnElements::eventType)
+                .map(Bpmn::event)
                 .filter(Objects::nonNull)
                 .toList();
     }

@@ -8,14 +8,13 @@ import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.model.Expressions;
+import io.github.flowablepubsub.model.Extensions;
+import io.github.flowablepubsub.model.Receiver.Role;
 import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.support.version.BpmnElements;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
-import org.flowable.bpmn.constants.BpmnXMLConstants;
-import org.flowable.bpmn.model.ExtensionElement;
 import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.StartEvent;
 import org.flowable.common.engine.api.FlowableException;
@@ -58,23 +57,21 @@ final class UniqueStarts {
         if (Receivers.execution(subscription) != null) {
             return false;
         }
-        String configured = Receivers.isCase(subscription)
-                ? CmmnReceivers.startConfiguration(subscription.getScopeDefinitionId())
-                : startConfiguration(subscription);
-        return BpmnXMLConstants.START_EVENT_CORRELATION_STORE_AS_UNIQUE_REFERENCE_ID.equals(configured);
+        Role role = Receivers.isCase(subscription)
+                ? CmmnReceivers.startRole(subscription.getScopeDefinitionId())
+                : startRole(subscription);
+        return role == Role.STARTS_UNIQUE;
     }
 
-    private static @Nullable String startConfiguration(EventSubscription start) {
+    private static @Nullable Role startRole(EventSubscription start) {
         return ProcessDefinitionUtil.getProcess(start.getProcessDefinitionId())
                 .findFlowElementsOfType(StartEvent.class)
                 .stream()
-                .filter(element -> start.getEventType().equals(BpmnElements.eventType(element)))
-                .flatMap(element -> element
-                        .getExtensionElements()
-                        .getOrDefault(BpmnXMLConstants.START_EVENT_CORRELATION_CONFIGURATION, List.of())
-                        .stream())
+                .filter(element -> start.getEventType().equals(Bpmn.event(element)))
+                .map(Bpmn::extensions)
+                .filter(extensions -> extensions.has(Extensions.START_CONFIGURATION))
                 .findFirst()
-                .map(ExtensionElement::getElementText)
+                .map(Extensions::startRole)
                 .orElse(null);
     }
 
@@ -198,7 +195,7 @@ final class UniqueStarts {
         Stream<@Nullable String> awaited = Receivers.isCase(start)
                 ? receivers.cases().awaitedEvents(definitionId)
                 : ProcessDefinitionUtil.getProcess(definitionId).findFlowElementsOfType(FlowElement.class).stream()
-                        .filter(element -> !(element instanceof StartEvent) || element.getSubProcess() != null)
+                        .filter(element -> !Bpmn.isProcessStart(element))
                         .map(Bpmn::event);
         // An event type with an expression may match: only the instance can evaluate it.
         return awaited.anyMatch(

@@ -139,12 +139,8 @@ public final class CancelledJobs extends AbstractFlowableEventListener {
         return Stream.of(job.getProcessDefinitionId(), execution == null ? null : execution.getProcessDefinitionId())
                 .filter(Objects::nonNull)
                 .filter(definition -> SendJobs.isSend(job) || cached.contains(definition))
-                .flatMap(definition -> element(definition, job.getElementId()).stream())
+                .flatMap(definition -> Stream.ofNullable(StoredProcesses.element(definition, job.getElementId())))
                 .toList();
-    }
-
-    private static Optional<FlowElement> element(String definition, String id) {
-        return StoredProcesses.process(definition).map(process -> process.getFlowElement(id, true));
     }
 
     /**

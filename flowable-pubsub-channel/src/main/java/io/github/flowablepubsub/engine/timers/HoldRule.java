@@ -17,8 +17,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
 import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.engine.repository.ProcessDefinition;
 
 /** Decides whether a timer is held. Valid for one transaction. */
 final class HoldRule {
@@ -101,20 +103,11 @@ final class HoldRule {
         return timer == null ? List.of() : InterruptedWaits.of(timer, definitions, session.timers());
     }
 
-    /** Returns whether the channel may bring the wait's event or BPMN message. What a look-up serves is not known. */
     private static boolean serves(RegisteredChannel channel, Token wait) {
-        var target = channel.config().correlation();
-        String type = Objects.requireNonNull(wait.eventType());
-        if (!channel.isMeantFor(wait.tenant())) {
-            return false;
-        } else if (!type.equals("message")) {
-            return channel.config().mayBring(type);
-        }
-        return target != null
-                && wait.messageName() != null
-                && target.messages().contains(wait.messageName())
-                && StoredProcesses.definition(wait.definition())
-                        .filter(process -> process.getKey().equals(target.processDefinitionKey()))
-                        .isPresent();
+        Supplier<String> process = () -> StoredProcesses.definition(wait.definition())
+                .map(ProcessDefinition::getKey)
+                .orElse("");
+        return channel.coverage()
+                .servesWait(wait.tenant(), Objects.requireNonNull(wait.eventType()), wait.messageName(), process);
     }
 }

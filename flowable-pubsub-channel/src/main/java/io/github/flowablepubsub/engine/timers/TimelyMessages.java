@@ -90,7 +90,7 @@ final class TimelyMessages {
         }
         Map<String, String> expressions = Optional.ofNullable(wait.activity())
                 .flatMap(activity -> definitions.element(wait.definition(), activity))
-                .map(Bpmn::parametersOf)
+                .map(element -> Bpmn.extensions(element).correlation())
                 .orElse(Map.of());
         String key = keyFromVariables(expressions);
         Optional<Hold> found = key == null ? Optional.empty() : first(events, key);
@@ -112,9 +112,7 @@ final class TimelyMessages {
     }
 
     private @Nullable String keyFromVariables(Map<String, String> expressions) {
-        Set<String> names = expressions.values().stream()
-                .flatMap(expression -> KeyGuesses.identifiers(expression).stream())
-                .collect(Collectors.toSet());
+        Set<String> names = KeyGuesses.variableNames(expressions);
         return KeyGuesses.combinations(expressions, variables(names), businessKey()).stream()
                 .filter(this::isKeyOfWait)
                 .findFirst()

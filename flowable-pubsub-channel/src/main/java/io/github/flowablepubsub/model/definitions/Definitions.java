@@ -2,6 +2,7 @@ package io.github.flowablepubsub.model.definitions;
 
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.DefinitionRow;
 import io.github.flowablepubsub.store.ProgressMapper.JobPlace;
@@ -14,6 +15,7 @@ import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.SequenceFlow;
+import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.jspecify.annotations.Nullable;
@@ -75,15 +77,16 @@ public final class Definitions {
     public String activityName(String definition, @Nullable String activity) {
         return Optional.ofNullable(activity)
                 .flatMap(id -> element(definition, id))
-                .map(FlowElement::getName)
-                .filter(name -> !name.isBlank())
+                .map(Bpmn::name)
                 .orElse(null);
     }
 
-    /** Returns whether the app has a CMMN engine. */
     public static boolean hasCases() {
-        return CommandContextUtil.getProcessEngineConfiguration()
-                .getEngineConfigurations()
-                .containsKey(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
+        return cmmnEngine(CommandContextUtil.getProcessEngineConfiguration()) != null;
+    }
+
+    /** Returns the CMMN engine's configuration; null if there is none. Don't cache it: that engine may be built later. */
+    public static @Nullable AbstractEngineConfiguration cmmnEngine(AbstractEngineConfiguration engine) {
+        return engine.getEngineConfigurations().get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
     }
 }

@@ -5,11 +5,13 @@ import io.github.flowablepubsub.store.StoredDefinition.Kind;
 import java.util.Optional;
 import java.util.function.Function;
 import org.flowable.bpmn.model.BpmnModel;
+import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.Process;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.flowable.engine.repository.ProcessDefinition;
+import org.jspecify.annotations.Nullable;
 
 /** Reads process definitions by id, for code that can do without a model. Needs a command context. */
 @Internal
@@ -27,6 +29,15 @@ public final class StoredProcesses {
     /** Returns a definition's process; empty if the definition can't be read, or no process has this id. */
     public static Optional<Process> process(String id) {
         return load(id, ProcessDefinitionUtil::getProcess);
+    }
+
+    /** Returns an element at any depth of a process; null if an id is null or unknown, or the model can't be read. */
+    public static @Nullable FlowElement element(@Nullable String definition, @Nullable String id) {
+        return definition == null || id == null
+                ? null
+                : process(definition)
+                        .map(process -> process.getFlowElement(id, true))
+                        .orElse(null);
     }
 
     /** Returns the whole file of a definition; empty if the definition can't be read, or no process has this id. */

@@ -5,6 +5,7 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Sets;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.DeployedChannels;
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.model.definitions.LatestDefinitions;
 import io.github.flowablepubsub.model.definitions.StoredEvents;
 import io.github.flowablepubsub.model.definitions.StoredProcesses;
@@ -35,14 +36,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.flowable.common.engine.api.scope.ScopeTypes;
-import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.repository.ProcessDefinition;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.eventregistry.model.ChannelModel;
 import org.flowable.eventsubscription.api.EventSubscriptionQuery;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,7 +88,7 @@ final class DefinitionReader {
         for (StoredDefinition found : LatestDefinitions.all(engine, Kind.PROCESS)) {
             models.add(Definition.of(FileKind.MODEL, found, origin -> process(found.id(), origin)));
         }
-        Object cmmn = cmmnEngine();
+        Object cmmn = Definitions.cmmnEngine(engine);
         if (cmmn != null) {
             models.addAll(CaseDefinitions.latest(cmmn));
         }
@@ -117,10 +116,6 @@ final class DefinitionReader {
         return engine.getCommandExecutor()
                 .execute(command -> StoredProcesses.file(id))
                 .map(file -> BpmnModels.of(origin, file.getProcessById(origin.key()), file.getSignals()));
-    }
-
-    private @Nullable Object cmmnEngine() {
-        return engine.getEngineConfigurations().get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
     }
 
     private Optional<EventFile> event(StoredDefinition definition, Origin origin) {
@@ -208,7 +203,7 @@ final class DefinitionReader {
                 .toList();
         Set<Origin> processes = ModelVersion.dropped(
                 versions, repository.createDeploymentQuery().list());
-        Object cmmn = cmmnEngine();
+        Object cmmn = Definitions.cmmnEngine(engine);
         return cmmn == null ? processes : Sets.union(processes, CaseDefinitions.dropped(cmmn));
     }
 
@@ -277,7 +272,7 @@ final class DefinitionReader {
                 inUse.add(process);
             }
         }
-        Object cmmn = cmmnEngine();
+        Object cmmn = Definitions.cmmnEngine(engine);
         if (cmmn != null) {
             inUse.addAll(CaseDefinitions.olderInUse(cmmn, latest, origin -> true));
         }

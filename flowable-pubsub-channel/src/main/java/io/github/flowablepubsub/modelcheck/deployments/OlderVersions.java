@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.modelcheck.deployments;
 
+import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.model.definitions.UnreadableDefinitions;
 import io.github.flowablepubsub.modelcheck.BpmnModels;
 import io.github.flowablepubsub.modelcheck.FileKind;
@@ -15,7 +16,6 @@ import java.util.function.Predicate;
 import org.flowable.bpmn.converter.BpmnXMLConverter;
 import org.flowable.bpmn.model.BpmnModel;
 import org.flowable.common.engine.api.io.InputStreamProvider;
-import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.repository.ProcessDefinition;
@@ -46,7 +46,7 @@ final class OlderVersions {
                 inUse.add(process);
             }
         }
-        Object cmmn = engine.getEngineConfigurations().get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
+        Object cmmn = Definitions.cmmnEngine(engine);
         if (cmmn != null) {
             inUse.addAll(CaseDefinitions.olderInUse(cmmn, latest, wanted));
         }

@@ -5,12 +5,12 @@ import com.google.common.collect.Maps;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.Progress;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.Waits;
 import io.github.flowablepubsub.operations.instances.WaitQuery;
-import io.github.flowablepubsub.operations.timeline.ActivityHistory;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceTable;
@@ -110,8 +110,7 @@ public final class ProgressReader {
         List<String> interrupted = visits.values().stream()
                 .filter(this::wasCutShort)
                 .map(Visit::activity)
-                .filter(id ->
-                        element(id) instanceof FlowNode node && !ActivityHistory.isListener(node) && !path.contains(id))
+                .filter(id -> element(id) instanceof FlowNode node && !Bpmn.isListener(node) && !path.contains(id))
                 .toList();
         List<Progress.Tokens> tokens = activities == ActivityTable.ACT_RU_ACTINST ? tokens() : List.of();
         Stream<String> mentioned = Stream.of(path, interrupted, Lists.transform(tokens, Progress.Tokens::activity))
@@ -139,7 +138,7 @@ public final class ProgressReader {
     private static boolean wasPassed(FlowNode node, Map<String, Visit> visits) {
         if (node.getOutgoingFlows().isEmpty()) {
             return node instanceof EndEvent
-                    || (!ActivityHistory.isListener(node)
+                    || (!Bpmn.isListener(node)
                             && Objects.requireNonNull(visits.get(node.getId())).completed() > 0);
         }
         return node.getOutgoingFlows().stream()
@@ -164,7 +163,7 @@ public final class ProgressReader {
 
         List<Progress.Tokens> tokens = new ArrayList<>();
         for (String activity : occupied) {
-            boolean holdsTokens = !scopes.contains(activity) && !ActivityHistory.isListener(element(activity));
+            boolean holdsTokens = !scopes.contains(activity) && !Bpmn.isListener(element(activity));
             long all = holdsTokens ? executions.getOrDefault(activity, 0L) : 0;
             long failures = failed.getOrDefault(activity, 0L);
             // A send task whose send job has failed may also be overdue for its reply. Count its token only as failed.

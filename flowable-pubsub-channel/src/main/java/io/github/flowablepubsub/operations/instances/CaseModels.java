@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.operations.instances;
 
 import com.google.common.base.Strings;
+import io.github.flowablepubsub.model.Cmmn;
 import io.github.flowablepubsub.model.definitions.StoredCases;
 import java.util.List;
 import java.util.Objects;
@@ -11,7 +12,6 @@ import org.flowable.cmmn.model.Case;
 import org.flowable.cmmn.model.CaseTask;
 import org.flowable.cmmn.model.ExtensionElement;
 import org.flowable.cmmn.model.GenericEventListener;
-import org.flowable.cmmn.model.PlanItemDefinition;
 import org.flowable.cmmn.model.ProcessTask;
 import org.flowable.cmmn.model.SendEventServiceTask;
 
@@ -32,22 +32,18 @@ final class CaseModels {
                 Strings.nullToEmpty(definition.getTenantId()),
                 given(Stream.concat(
                         Stream.of(model.getStartEventType()),
-                        items(model, GenericEventListener.class).map(GenericEventListener::getEventType))),
-                given(items(model, SendEventServiceTask.class)
+                        Cmmn.listeners(model).map(GenericEventListener::getEventType))),
+                given(Cmmn.items(model, SendEventServiceTask.class)
                         .flatMap(task -> task.getExtensionElements().getOrDefault("channelKey", List.of()).stream())
                         .map(ExtensionElement::getElementText)),
-                given(items(model, ProcessTask.class)
+                given(Cmmn.items(model, ProcessTask.class)
                         .flatMap(task -> Stream.of(
                                 task.getProcess() == null
                                         ? task.getProcessRef()
                                         : task.getProcess().getExternalRef(),
                                 task.getProcessRefExpression()))),
-                given(items(model, CaseTask.class)
+                given(Cmmn.items(model, CaseTask.class)
                         .flatMap(task -> Stream.of(task.getCaseRef(), task.getCaseRefExpression()))));
-    }
-
-    private static <T extends PlanItemDefinition> Stream<T> items(Case model, Class<T> type) {
-        return model.getPlanModel().findPlanItemDefinitionsOfType(type, true).stream();
     }
 
     private static List<String> given(Stream<String> values) {

@@ -7,6 +7,7 @@ import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.store.InstanceMapper.WaitGroup;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -91,9 +92,8 @@ public record Expectation(
     /** Returns the events that the channels list for an activity. */
     private static List<String> eventsOfLookups(Collection<RegisteredChannel> channels, WaitPoint point) {
         return channels.stream()
-                .filter(channel -> channel.isMeantFor(point.group().tenantId()))
                 .sorted(Comparator.comparing(channel -> channel.id().key()))
-                .flatMap(channel -> eventsFor(channel.config(), point).stream())
+                .flatMap(channel -> eventsFor(channel, point).stream())
                 .distinct()
                 .toList();
     }
@@ -131,25 +131,21 @@ public record Expectation(
 
     /** Returns a {@link Source} for each of the channel's events that can trigger the waiting activity. */
     private static Stream<Source> sourcesOn(RegisteredChannel channel, WaitPoint point) {
-        return channel.isMeantFor(point.group().tenantId())
-                ? eventsFor(channel.config(), point).stream().map(event -> source(channel, point, event))
-                : Stream.empty();
+        return eventsFor(channel, point).stream().map(event -> source(channel, point, event));
     }
 
-    private static List<String> eventsFor(ChannelConfig config, WaitPoint point) {
-        String type = point.group().eventType();
+    private static List<String> eventsFor(RegisteredChannel channel, WaitPoint point) {
+        ChannelConfig config = channel.config();
+        WaitGroup wait = point.group();
+        String message = wait.messageName();
         if (point.isOfLookup()) {
-            return config.eventsAwaitedAt(point.activity());
-        } else if (!type.equals("message")) {
-            return config.mayBring(type) ? List.of(type) : List.of();
+            return channel.isMeantFor(wait.tenantId()) ? config.eventsAwaitedAt(point.activity()) : List.of();
+        } else if (!channel.coverage().servesWait(wait.tenantId(), wait.eventType(), message, point::process)) {
+            return List.of();
         }
-        String message = point.group().messageName();
-        var target = config.correlation();
-        return message != null
-                        && target != null
-                        && target.processDefinitionKey().equals(point.process())
-                ? config.eventsOfMessage(message, Objects.requireNonNullElse(config.fixedEvent(), message))
-                : List.of();
+        return message == null || config.correlation() == null
+                ? List.of(wait.eventType())
+                : config.eventsOfMessage(message, Objects.requireNonNullElse(config.fixedEvent(), message));
     }
 
     private static Source source(RegisteredChannel channel, WaitPoint point, String eventKey) {

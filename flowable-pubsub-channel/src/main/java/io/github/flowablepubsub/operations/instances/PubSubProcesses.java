@@ -1,8 +1,6 @@
 package io.github.flowablepubsub.operations.instances;
 
-import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.model.definitions.LatestDefinitions;
@@ -97,16 +95,9 @@ final class PubSubProcesses {
     /** A look-up may trigger any model. Assuming that it does keeps a failed step after a delivery from going unseen. */
     private boolean receives(ModelOutline model) {
         return channels.all().stream()
-                .filter(channel -> channel.isMeantFor(model.tenant()))
-                .map(RegisteredChannel::config)
-                .anyMatch(config -> config.hasLookup()
-                        || correlatesTo(config, model)
-                        || model.events().stream().anyMatch(config::mayBring));
-    }
-
-    private static boolean correlatesTo(ChannelConfig channel, ModelOutline model) {
-        var target = channel.correlation();
-        return target != null && target.processDefinitionKey().equals(model.processKey());
+                .anyMatch(channel -> channel.config().hasLookup()
+                        ? channel.isMeantFor(model.tenant())
+                        : channel.coverage().servesModel(model.tenant(), model.processKey(), model.events()));
     }
 
     private Optional<ModelOutline> outline(String id) {

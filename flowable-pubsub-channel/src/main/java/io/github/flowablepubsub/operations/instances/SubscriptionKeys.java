@@ -108,7 +108,7 @@ public final class SubscriptionKeys {
         for (WaitRow row : rows) {
             BpmnMessageTarget target = expectations.apply(row).target();
             if (target == null) {
-                parameters(row).values().forEach(expression -> names.addAll(KeyGuesses.identifiers(expression)));
+                names.addAll(KeyGuesses.variableNames(parameters(row)));
             } else if (target.variable() != null) {
                 names.add(target.variable());
             }

@@ -38,20 +38,15 @@ public record WaitPoint(WaitGroup group, @Nullable ProcessDefinition definition,
             return new WaitPoint(group, null, null);
         }
         return new WaitPoint(
-                group, StoredProcesses.definition(definition).orElse(null), element(definition, group.activity()));
-    }
-
-    private static @Nullable FlowElement element(@Nullable String definition, @Nullable String activity) {
-        return definition == null || activity == null
-                ? null
-                : StoredProcesses.process(definition)
-                        .map(process -> process.getFlowElement(activity, true))
-                        .orElse(null);
+                group,
+                StoredProcesses.definition(definition).orElse(null),
+                StoredProcesses.element(definition, group.activity()));
     }
 
     /** Returns the hash with which an instance subscribes here if its key is null; null if the key is constant. */
     static @Nullable String hashOfNullKey(KeyedWait wait) {
-        return NullKeys.hashOfNullKey(parameters(element(wait.processDefinition(), wait.activity()), wait.eventType()));
+        return NullKeys.hashOfNullKey(
+                parameters(StoredProcesses.element(wait.processDefinition(), wait.activity()), wait.eventType()));
     }
 
     /** Returns whether these are no event subscriptions, but tokens at an activity that {@code awaitedAt} lists. */
@@ -78,8 +73,7 @@ public record WaitPoint(WaitGroup group, @Nullable ProcessDefinition definition,
 
     @Nullable
     String activityName() {
-        String name = element == null ? null : element.getName();
-        return name == null || name.isBlank() ? null : name;
+        return Bpmn.name(element);
     }
 
     /**
@@ -108,6 +102,6 @@ public record WaitPoint(WaitGroup group, @Nullable ProcessDefinition definition,
             }
             return parameters;
         }
-        return Bpmn.parametersOf(element);
+        return Bpmn.extensions(element).correlation();
     }
 }

@@ -4,6 +4,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multimaps;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.store.InboxSession;
@@ -16,16 +17,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.Activity;
-import org.flowable.bpmn.model.BoundaryEvent;
 import org.flowable.bpmn.model.Event;
-import org.flowable.bpmn.model.EventSubProcess;
-import org.flowable.bpmn.model.FlowElement;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.SequenceFlow;
-import org.flowable.bpmn.model.StartEvent;
 import org.flowable.bpmn.model.TimerEventDefinition;
 import org.flowable.bpmn.model.UserTask;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads from the engine's history whether the recent activities of one process instance were completed or interrupted.
@@ -100,7 +96,7 @@ public final class ActivityHistory {
     }
 
     Stream<Instant> completions(FlowNode node) {
-        if (isListener(node)) {
+        if (Bpmn.isListener(node)) {
             // A non-interrupting event can fire many times in one activity instance. Each firing takes all outgoing
             // flows, so count how often the first flow was taken.
             return node.getOutgoingFlows().stream().limit(1).flatMap(this::taken);
@@ -121,7 +117,9 @@ public final class ActivityHistory {
             return false;
         } else if (node.getOutgoingFlows().isEmpty()) {
             Timeline.Status status = Timeline.Status.valueOf(instance.status());
-            return !isListener(node) && status != Timeline.Status.CANCELLED && status != Timeline.Status.TERMINATED;
+            return !Bpmn.isListener(node)
+                    && status != Timeline.Status.CANCELLED
+                    && status != Timeline.Status.TERMINATED;
         }
         // In a multi-instance activity only the last instance takes the outgoing flows, so the other instances count as
         // completed without a taken flow.
@@ -129,15 +127,6 @@ public final class ActivityHistory {
                 && activity.hasMultiInstanceLoopCharacteristics()
                 && runs.get(node.getId()).stream().anyMatch(other -> other.ended() == null || other.cancelled());
         return outlived || wasLeftSince(node, run.started());
-    }
-
-    /**
-     * Returns whether the element is a boundary event or the start event of an event sub-process. The engine creates an
-     * execution and an activity instance for these events before they occur.
-     */
-    public static boolean isListener(@Nullable FlowElement element) {
-        return element instanceof BoundaryEvent
-                || (element instanceof StartEvent && element.getParentContainer() instanceof EventSubProcess);
     }
 
     boolean wasLeftSince(FlowNode node, Instant time) {

@@ -4,6 +4,7 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ListMultimap;
 import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.store.ProgressMapper.Run;
 import io.github.flowablepubsub.store.Triggered;
@@ -82,7 +83,7 @@ final class DeliveryTimes {
     }
 
     private static boolean isProcessStart(@Nullable FlowNode node) {
-        return node instanceof StartEvent && !ActivityHistory.isListener(node);
+        return node instanceof StartEvent && !Bpmn.isListener(node);
     }
 
     private @Nullable FlowNode node(@Nullable String activity) {

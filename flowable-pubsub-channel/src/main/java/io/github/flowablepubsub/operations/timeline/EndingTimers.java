@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.flowable.bpmn.model.FlowElement;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,9 +63,10 @@ final class EndingTimers {
     }
 
     private boolean ends(TimerRow timer, WaitingInstance wait, ExecutionRow token) {
-        FlowElement event =
-                definitions.element(timer.definition(), timer.activity()).orElse(null);
-        if (Bpmn.interrupts(event)) {
+        if (definitions
+                .element(timer.definition(), timer.activity())
+                .filter(Bpmn::interrupts)
+                .isPresent()) {
             return true;
         }
         String gateway = definitions.eventGatewayBefore(timer.definition(), timer.activity());

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.operations.timeline;
 
+import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.store.InboxSession;
@@ -31,22 +32,17 @@ final class Endings {
             FlowElement element =
                     definitions.element(instance.definition(), visit.activity()).orElse(null);
             if (element instanceof EndEvent) {
-                endEvent = label(element);
+                endEvent = Bpmn.nameOrId(element);
             } else if (element instanceof StartEvent start && visit.completed() > 0 && interruptsProcess(start)) {
-                subProcess = label(start.getSubProcess());
+                subProcess = Bpmn.nameOrId(start.getSubProcess());
             }
         }
         return endEvent == null && subProcess == null ? null : new Timeline.Ending(endEvent, subProcess);
     }
 
     private static boolean interruptsProcess(StartEvent start) {
-        return start.isInterrupting()
+        return Bpmn.interrupts(start)
                 && start.getSubProcess() instanceof EventSubProcess parent
                 && parent.getSubProcess() == null;
-    }
-
-    private static String label(FlowElement element) {
-        String name = element.getName();
-        return name == null || name.isBlank() ? element.getId() : name;
     }
 }

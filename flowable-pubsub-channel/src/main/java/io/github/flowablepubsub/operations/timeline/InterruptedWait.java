@@ -34,18 +34,18 @@ record InterruptedWait(
         List<InterruptedWait> waits = new ArrayList<>();
         for (FlowNode node : history.nodes()) {
             Receiver receiver = Bpmn.receiver(node);
-            String event = receiver == null ? null : receiver.name();
-            List<Run> runs = event == null ? List.of() : history.interrupted(node);
-            if (event == null || runs.isEmpty()) {
+
+            List<Run> runs = receiver == null ? List.of() : history.interrupted(node);
+            if (receiver == null || runs.isEmpty()) {
                 continue;
             }
-            Map<String, String> parameters = Bpmn.parametersOf(node);
+            Map<String, String> parameters = Bpmn.extensions(node).correlation();
             List<VariableText> variables = variables(session, instance.id(), parameters);
             for (Run run : runs) {
                 waits.add(new InterruptedWait(
                         instance.id(),
                         node.getId(),
-                        event,
+                        receiver.name(),
                         keys(parameters, variables, run),
                         run.started(),
                         Objects.requireNonNull(run.ended())));
@@ -55,9 +55,7 @@ record InterruptedWait(
     }
 
     private static List<VariableText> variables(InboxSession session, String instance, Map<String, String> parameters) {
-        List<String> names = parameters.values().stream()
-                .flatMap(expression -> KeyGuesses.identifiers(expression).stream())
-                .toList();
+        Set<String> names = KeyGuesses.variableNames(parameters);
         if (names.isEmpty()
                 || !CommandContextUtil.getProcessEngineConfiguration().isDbHistoryUsed()) {
             return List.of();

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.operations.timeline;
 
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
+import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.Run;
@@ -123,7 +124,7 @@ final class StepHistory {
                     ids.add(run.id());
                 }
             }
-            if (lastStart == null && !ActivityHistory.isListener(node)) {
+            if (lastStart == null && !Bpmn.isListener(node)) {
                 lastStart = run.started();
             }
         }

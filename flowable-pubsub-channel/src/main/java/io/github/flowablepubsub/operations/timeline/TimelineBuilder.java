@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.WaitingInstance;
+import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.LoopItem;
@@ -304,7 +305,7 @@ final class TimelineBuilder {
         for (ProgressMapper.PositionRow row : session.progress().positions(instance.id())) {
             FlowElement element =
                     definitions.element(instance.definition(), row.activity()).orElse(null);
-            if (!(element instanceof SubProcess) && !ActivityHistory.isListener(element)) {
+            if (!(element instanceof SubProcess) && !Bpmn.isListener(element)) {
                 Timeline.Position.Kind kind = kind(element, row);
                 positions.add(new Timeline.Position(
                         row.activity(),

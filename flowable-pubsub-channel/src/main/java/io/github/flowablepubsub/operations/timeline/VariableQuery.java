@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.flowable.common.engine.impl.HasVariableTypes;
-import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.variable.api.types.VariableTypes;
@@ -81,8 +80,7 @@ public final class VariableQuery {
 
     private static VariableTypes variableTypes(boolean isCase) {
         ProcessEngineConfigurationImpl processes = CommandContextUtil.getProcessEngineConfiguration();
-        Object cases = processes.getEngineConfigurations().get(EngineConfigurationConstants.KEY_CMMN_ENGINE_CONFIG);
-        return isCase && cases instanceof HasVariableTypes engine
+        return isCase && Definitions.cmmnEngine(processes) instanceof HasVariableTypes engine
                 ? engine.getVariableTypes()
                 : processes.getVariableTypes();
     }
