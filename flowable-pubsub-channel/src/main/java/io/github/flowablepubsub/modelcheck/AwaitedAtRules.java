@@ -21,10 +21,10 @@ record AwaitedAtRules(Deployed deployed, Inbound channel) {
             return Stream.empty();
         }
         // A model that can't be parsed may have any activity.
-        Stream<Problem> entries = models().anyMatch(model -> model.activities() == null)
+        Stream<Problem> entries = deployed.reachedBy(channel).anyMatch(model -> model.activities() == null)
                 ? Stream.empty()
                 : awaitedAt.entrySet().stream().flatMap(entry -> entry(entry.getKey(), entry.getValue()));
-        return Stream.concat(entries, models().flatMap(this::unlisted));
+        return Stream.concat(entries, deployed.reachedBy(channel).flatMap(this::unlisted));
     }
 
     /** One known activity is enough for an entry, because instances of older versions may wait at the others. */
@@ -70,12 +70,10 @@ record AwaitedAtRules(Deployed deployed, Inbound channel) {
                                         + " knows it."));
     }
 
-    private Stream<Model> models() {
-        return deployed.models().stream().filter(model -> deployed.reaches(channel, model));
-    }
-
     private List<String> all(Function<Activities, List<String>> kind) {
-        return models().flatMap(model -> kind.apply(activities(model)).stream()).toList();
+        return deployed.reachedBy(channel)
+                .flatMap(model -> kind.apply(activities(model)).stream())
+                .toList();
     }
 
     private static Activities activities(Model model) {

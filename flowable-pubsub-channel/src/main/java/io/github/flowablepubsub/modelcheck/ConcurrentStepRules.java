@@ -9,8 +9,7 @@ record ConcurrentStepRules(Deployed deployed, Model model) {
 
     Stream<Problem> check() {
         return model.concurrentSteps().stream()
-                .filter(step -> step.after().receivesFixedEvent()
-                        && !deployed.sources(step.after().name(), model).isEmpty())
+                .filter(step -> deployed.comesFromPubSub(step.after(), model))
                 .map(this::hint);
     }
 

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.modelcheck;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
 import io.github.flowablepubsub.support.Texts;
+import java.util.List;
 
 /**
  * Identifies a deployed definition.
@@ -39,6 +40,18 @@ public record Origin(String file, String tenantId, String key) {
                         severity),
                 null,
                 false);
+    }
+
+    /** Creates the error that an event has no definition. {@code mistyped} names where its key is written. */
+    Problem undefinedEvent(
+            ModelFinding.Code code,
+            String element,
+            String event,
+            String consequence,
+            List<String> known,
+            String mistyped) {
+        String fix = Wording.didYouMean(event, known) + "Correct " + mistyped + ", or deploy the event's .event file.";
+        return problem(code, element, "Event " + event + " has no definition.", consequence, fix);
     }
 
     /** Returns whether the finding is about this definition. */

@@ -8,8 +8,7 @@ record SharedVariableRules(Deployed deployed, Model model) {
 
     Stream<Problem> check() {
         return model.sharedVariables().stream()
-                .filter(shared -> shared.receiver().receivesFixedEvent()
-                        && !deployed.sources(shared.receiver().name(), model).isEmpty())
+                .filter(shared -> deployed.comesFromPubSub(shared.receiver(), model))
                 .map(this::problem);
     }
 

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.operations.instances;
 
+import com.google.common.collect.Lists;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.Keys;
@@ -19,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -93,16 +93,7 @@ public final class FailedJobGroups {
                 .toList();
         List<Member> listed = all.subList(0, Math.min(limit, all.size()));
         Map<String, String> keys = new InstanceKeys(session.instances(), channels)
-                .keysByInstance(listed.stream()
-                        .map(member -> member.row().instance())
-                        .distinct()
-                        .toList());
-        for (Member member : listed) {
-            String businessKey = member.row().businessKey();
-            if (businessKey != null) {
-                keys.put(member.row().instance(), businessKey);
-            }
-        }
+                .displayed(Lists.transform(listed, Member::row), PlacedJob::instance, PlacedJob::businessKey);
         return new FailedJobs.Members(
                 listed.stream().map(this::describe).toList(),
                 keys,
@@ -123,7 +114,8 @@ public final class FailedJobGroups {
                 ? List.of()
                 : mapper.failedJobsAt(places.keySet(), Definitions.hasCases(), FailedJobs.MAX_GROUPED);
         Map<String, RootCause> causes = cache.of(mapper, jobs);
-        Map<String, DefinitionRow> rows = definitionsOfPlaces();
+        Map<String, DefinitionRow> rows = Definitions.rows(
+                session, places.values().stream().map(JobPlace::definition).collect(Collectors.toSet()));
         for (PlacedJob job : jobs) {
             JobPlace place = Objects.requireNonNull(places.get(job.place()));
             RootCause cause = Objects.requireNonNull(causes.get(job.id()));
@@ -136,11 +128,6 @@ public final class FailedJobGroups {
             groups.computeIfAbsent(kind, unused -> new ArrayList<>()).add(new Member(job, place, definition, cause));
         }
         return groups;
-    }
-
-    private Map<String, DefinitionRow> definitionsOfPlaces() {
-        Set<String> ids = places.values().stream().map(JobPlace::definition).collect(Collectors.toSet());
-        return Definitions.rows(session, ids);
     }
 
     private FailedJobs.Group describe(Kind kind, List<Member> members, Map<String, ModelVersion> versions) {

@@ -14,11 +14,14 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds instances by correlation key, and correlation keys by instance. This takes extra work, because Flowable's event
@@ -127,6 +130,19 @@ public final class InstanceKeys {
         for (String instance : instances) {
             mapper.firstDeliveredKey(instance).ifPresent(key -> keys.put(instance, key));
         }
+        return keys;
+    }
+
+    /** Like {@link #keysByInstance}, but prefers each row's business key. */
+    public <T> Map<String, String> displayed(
+            Collection<T> rows, Function<T, String> instance, Function<T, @Nullable String> businessKey) {
+        Map<String, String> keys = keysByInstance(rows.stream()
+                .filter(row -> businessKey.apply(row) == null)
+                .map(instance)
+                .distinct()
+                .toList());
+        rows.forEach(row ->
+                Optional.ofNullable(businessKey.apply(row)).ifPresent(key -> keys.put(instance.apply(row), key)));
         return keys;
     }
 

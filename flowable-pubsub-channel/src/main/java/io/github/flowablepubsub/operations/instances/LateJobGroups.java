@@ -10,8 +10,6 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.ProgressMapper.DefinitionRow;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,23 +67,7 @@ public final class LateJobGroups {
                 definition.tenant(),
                 members.size(),
                 listed.stream().map(Found::job).toList(),
-                keys(listed));
-    }
-
-    private Map<String, String> keys(List<Found> jobs) {
-        Map<String, String> keys = new HashMap<>();
-        Set<String> withoutBusinessKey = new HashSet<>();
-        for (Found found : jobs) {
-            String businessKey = found.row().businessKey();
-            if (businessKey == null) {
-                withoutBusinessKey.add(found.job().instance());
-            } else {
-                keys.put(found.job().instance(), businessKey);
-            }
-        }
-        if (!withoutBusinessKey.isEmpty()) {
-            keys.putAll(instanceKeys.keysByInstance(List.copyOf(withoutBusinessKey)));
-        }
-        return keys;
+                instanceKeys.displayed(listed, found -> found.job().instance(), found -> found.row()
+                        .businessKey()));
     }
 }

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.flowable.engine.impl.util.CommandContextUtil;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the jobs that are due, and have neither finished nor failed, within a transaction. */
@@ -30,10 +29,7 @@ public final class PendingJobQuery {
     private final Map<String, Instant> knownSince;
     private final Set<String> silentOwners;
     private final Definitions definitions = new Definitions();
-    private final Instant now = CommandContextUtil.getProcessEngineConfiguration()
-            .getClock()
-            .getCurrentTime()
-            .toInstant();
+    private final Instant now = WaitQuery.now();
 
     public record Found(PendingJob job, Duration age, PendingJobRow row, String definition) {}
 

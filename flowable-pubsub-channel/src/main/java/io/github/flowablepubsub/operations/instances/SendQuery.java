@@ -93,10 +93,7 @@ public final class SendQuery {
      * without a pending job are left out.
      */
     public Map<String, Duration> pendingAges() {
-        Instant now = CommandContextUtil.getProcessEngineConfiguration()
-                .getClock()
-                .getCurrentTime()
-                .toInstant();
+        Instant now = WaitQuery.now();
         return Map.copyOf(Maps.transformValues(
                 pendingSince, since -> Comparators.max(Duration.between(since, now), Duration.ZERO)));
     }

@@ -28,15 +28,13 @@ public final class SuspendedQuery {
         List<SuspendedRow> rows = session.progress()
                 .suspended(Lists.transform(groups, SuspendedGroup::id), Definitions.hasCases(), limit);
         Map<String, String> names = Definitions.names(session, Lists.transform(rows, SuspendedRow::definition));
-        Map<String, String> keys =
-                new InstanceKeys(session.instances(), channels).keysByInstance(Lists.transform(rows, SuspendedRow::id));
+        Map<String, String> keys = new InstanceKeys(session.instances(), channels)
+                .displayed(rows, SuspendedRow::id, SuspendedRow::businessKey);
         return new SuspendedInstances(
                 groups.stream().mapToLong(SuspendedGroup::instances).sum(),
                 rows.stream()
                         .map(row -> new SuspendedInstances.Instance(
-                                row.id(),
-                                names.getOrDefault(row.definition(), row.definition()),
-                                row.businessKey() == null ? keys.get(row.id()) : row.businessKey()))
+                                row.id(), names.getOrDefault(row.definition(), row.definition()), keys.get(row.id())))
                         .toList());
     }
 }

@@ -59,11 +59,7 @@ public final class WaitQuery {
     private final Waits.Filter filter;
     private final WaitGroups groups;
 
-    /** The current time by the engine's clock, which also sets the creation time of event subscriptions. */
-    private final Instant now = CommandContextUtil.getProcessEngineConfiguration()
-            .getClock()
-            .getCurrentTime()
-            .toInstant();
+    private final Instant now = now();
 
     /** Creates a query for all waits of the given instances, or of all instances if {@code instances} is null. */
     public WaitQuery(InboxSession session, ChannelRegistry channels, @Nullable Collection<String> instances) {
@@ -81,6 +77,14 @@ public final class WaitQuery {
         this.awaitedAt = WaitGroups.awaitedAt(channels);
         this.filter = filter;
         this.groups = new WaitGroups(session, channels, instances, now, filter);
+    }
+
+    /** Returns the time by the engine's clock, which also dates event subscriptions and jobs. */
+    static Instant now() {
+        return CommandContextUtil.getProcessEngineConfiguration()
+                .getClock()
+                .getCurrentTime()
+                .toInstant();
     }
 
     /** Returns the longest waits. */

@@ -66,12 +66,12 @@ final class StrandedCheck implements Check<StrandedCheck.Result> {
         Map<String, String> names = transactions.call(
                 session -> Definitions.names(session, Lists.transform(scopes, StrandedScope::definition)));
         Map<String, String> keys = transactions.call(session -> new InstanceKeys(session.instances(), channels)
-                .keysByInstance(Lists.transform(scopes, StrandedScope::instance)));
+                .displayed(scopes, StrandedScope::instance, StrandedScope::businessKey));
         return scopes.stream()
                 .map(scope -> new StrandedInstance(
                         scope.instance(),
                         names.getOrDefault(scope.definition(), scope.definition()),
-                        scope.businessKey() == null ? keys.get(scope.instance()) : scope.businessKey()))
+                        keys.get(scope.instance())))
                 .toList();
     }
 }
