@@ -98,7 +98,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
             if (node.settings.subscriberEnabled) {
                 node.consumers.start();
             }
-            node.intake.started();
+            node.backlogs.started();
         }
     }
 
@@ -111,7 +111,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
         BackgroundTasks stopping = tasks;
         if (stopping != null) {
             tasks = null;
-            node.intake.stopped();
+            node.backlogs.stopped();
             node.consumers.stop();
             node.relay.stop(node.settings.stopTimeout);
             stopping.stop();

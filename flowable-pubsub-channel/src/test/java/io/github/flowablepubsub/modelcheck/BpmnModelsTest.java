@@ -57,7 +57,7 @@ public class BpmnModelsTest {
         }
         waitAfter("right", last);
 
-        assertThat(model().rivals()).singleElement().matches(Rivals::certain);
+        assertThat(model().competingWaits()).singleElement().matches(CompetingWaits::certain);
     }
 
     @Test
@@ -67,7 +67,7 @@ public class BpmnModelsTest {
             waitAfter("wait" + i, add("task" + i, new ManualTask(), fork));
         }
 
-        assertThat(model().rivals()).hasSize(199);
+        assertThat(model().competingWaits()).hasSize(199);
     }
 
     private Model model() {

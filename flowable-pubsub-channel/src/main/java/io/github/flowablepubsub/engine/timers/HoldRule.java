@@ -29,21 +29,21 @@ final class HoldRule {
 
     private final InboxSession session;
     private final ChannelRegistry channels;
-    private final Intake intake;
-    private final Intake.Facts facts;
+    private final ChannelBacklogs backlogs;
+    private final ChannelBacklogs.Snapshot snapshot;
     private final Definitions definitions = new Definitions();
 
-    HoldRule(InboxSession session, ChannelRegistry channels, Intake intake) {
+    HoldRule(InboxSession session, ChannelRegistry channels, ChannelBacklogs backlogs) {
         this.session = session;
         this.channels = channels;
-        this.intake = intake;
-        this.facts = intake.new Facts(session);
+        this.backlogs = backlogs;
+        this.snapshot = backlogs.new Snapshot(session);
     }
 
     /** Returns why the timer of this execution must not fire yet; empty if it may. */
     Optional<Hold> hold(String execution, Instant due) {
         if (!channels.isLoaded()) {
-            return intake.isStartingOrStopping() && !waits(execution).isEmpty()
+            return backlogs.isStartingOrStopping() && !waits(execution).isEmpty()
                     ? Optional.of(new Hold(Cause.BACKLOG, null, null))
                     : Optional.empty();
         }
@@ -51,7 +51,7 @@ final class HoldRule {
         // The inbox is read last, so that a message which is being stored is seen in one place or the other.
         return channels.all().stream()
                 .filter(channel -> waits.stream().anyMatch(wait -> serves(channel, wait)))
-                .flatMap(channel -> facts.hold(channel, due).stream())
+                .flatMap(channel -> snapshot.hold(channel, due).stream())
                 .findFirst()
                 .or(() -> timelyMessage(waits, due));
     }
@@ -91,7 +91,7 @@ final class HoldRule {
             if (hold != null && hold.channel() != null) {
                 channels.find(hold.channel())
                         .flatMap(channel ->
-                                open.contains(hold.row()) ? Optional.of(hold) : facts.hold(channel, timer.due()))
+                                open.contains(hold.row()) ? Optional.of(hold) : snapshot.hold(channel, timer.due()))
                         .ifPresent(still -> lasting.put(timer.job(), still));
             }
         }

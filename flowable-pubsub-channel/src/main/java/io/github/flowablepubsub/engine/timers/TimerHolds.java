@@ -51,7 +51,7 @@ public final class TimerHolds {
     private final ProcessEngineConfigurationImpl engine;
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
-    private final Intake intake;
+    private final ChannelBacklogs backlogs;
     private final ScheduledExecutorService scheduler;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicBoolean wanted = new AtomicBoolean();
@@ -66,17 +66,17 @@ public final class TimerHolds {
             ProcessEngineConfigurationImpl engine,
             InboxTransactions transactions,
             ChannelRegistry channels,
-            Intake intake,
+            ChannelBacklogs backlogs,
             ScheduledExecutorService scheduler) {
         this.engine = engine;
         this.transactions = transactions;
         this.channels = channels;
-        this.intake = intake;
+        this.backlogs = backlogs;
         this.scheduler = scheduler;
     }
 
     HoldRule rule(InboxSession session) {
-        return new HoldRule(session, channels, intake);
+        return new HoldRule(session, channels, backlogs);
     }
 
     /** Holds a timer in the transaction that would have fired it. */

@@ -97,7 +97,7 @@ final class TimelineBuilder {
      *
      * @param triggered the receivers of these messages, by row id
      */
-    void addMessages(Collection<InboxMessage> messages, Map<Long, Triggered> triggered, OrderWaits waits) {
+    void addMessages(Collection<InboxMessage> messages, Map<Long, Triggered> triggered, TimelineWaits waits) {
         histories.forEach(
                 history -> deliveryTimes.put(history.instance().id(), new DeliveryTimes(history, messages, triggered)));
         messages.forEach(message ->

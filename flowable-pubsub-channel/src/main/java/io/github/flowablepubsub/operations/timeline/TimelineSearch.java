@@ -119,7 +119,7 @@ public final class TimelineSearch {
         List<ActivityHistory> histories = instances.values().stream()
                 .map(instance -> new ActivityHistory(session, definitions, instance))
                 .toList();
-        OrderWaits waits = new OrderWaits(session, channels, histories, messages.values());
+        TimelineWaits waits = new TimelineWaits(session, channels, histories, messages.values());
         // Undelivered messages explain why an order is stuck, so they are added even if the timeline is full.
         waits.undeliveredMessages().forEach(message -> messages.putIfAbsent(message.id(), message));
         addActions(ActionMapper.AuditColumn.INBOX_ID_, messages.keySet());

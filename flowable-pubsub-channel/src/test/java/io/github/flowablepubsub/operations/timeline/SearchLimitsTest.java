@@ -158,7 +158,7 @@ class SearchLimitsTest {
         String instance = lab.startOrder(PROCESS, "parcel");
         runtime.removeVariable(instance, "auftragId"); // only a message can reveal the wait's key now
         rows.messages(
-                "orders", QueryLimits.of("operations.timeline.OrderWaits.MAX_COMPARED") + 1, "STATE_ = 'WAITING'");
+                "orders", QueryLimits.of("operations.timeline.TimelineWaits.MAX_COMPARED") + 1, "STATE_ = 'WAITING'");
         rows.messages("orders", 1, PARKED, "CORRELATION_KEY_ = 'parcel'");
 
         assertThat(entries(service.search(instance), Timeline.Received.class))
@@ -170,7 +170,7 @@ class SearchLimitsTest {
     void aTimelineListsALimitedNumberOfAnInstancesWaits() {
         String instance = lab.startOrder(PROCESS, "parcels");
         runtime.removeVariable(instance, "auftragId");
-        rows.copy("ACT_RU_EVENT_SUBSCR", "1 = 1", QueryLimits.of("operations.timeline.OrderWaits.MAX_KEYS"));
+        rows.copy("ACT_RU_EVENT_SUBSCR", "1 = 1", QueryLimits.of("operations.timeline.TimelineWaits.MAX_KEYS"));
         rows.messages("orders", 1, PARKED, "CORRELATION_KEY_ = 'parcels'");
 
         Timeline timeline = service.search(instance);

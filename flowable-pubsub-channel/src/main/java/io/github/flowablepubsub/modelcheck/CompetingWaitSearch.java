@@ -5,7 +5,7 @@ import com.google.common.primitives.Ints;
 import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.model.Expressions;
 import io.github.flowablepubsub.model.Receiver;
-import io.github.flowablepubsub.modelcheck.Outlook.Wait;
+import io.github.flowablepubsub.modelcheck.UpcomingWaits.Wait;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,15 +27,14 @@ import org.flowable.bpmn.model.SubProcess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds "rivals": two event subscriptions of one process instance that exist at the same time and match the same
- * message.
+ * Finds two event subscriptions of one process instance that exist at the same time and match the same message.
  *
  * <p>The search visits each flow node once, from the end of the process to its start, and derives the node's
- * {@link Outlook} (the waits that may follow) from the outlooks of its successors. Outlooks are compared wherever event
- * subscriptions can coexist: at a fork, an event-based gateway and a multi-instance activity, and in a scope that has a
- * <i>guard</i> (a boundary event or event sub-process).
+ * {@link UpcomingWaits} from those of its successors. They are compared wherever event subscriptions can coexist: at a
+ * fork, an event-based gateway and a multi-instance activity, and in a scope that has a <i>guard</i> (a boundary event
+ * or event sub-process).
  */
-final class BpmnRivals {
+final class CompetingWaitSearch {
 
     /** What runs between the creation of two event subscriptions, and so may change their correlation key. */
     private enum Gap {
@@ -63,7 +62,7 @@ final class BpmnRivals {
     private final Map<FlowNode, Wait> waits = new HashMap<>();
     private final Map<Receiver, Integer> positions = new HashMap<>();
     private final Assignments assignments;
-    private final Map<FlowNode, Outlook> outlooks = new HashMap<>();
+    private final Map<FlowNode, UpcomingWaits> upcomingByNode = new HashMap<>();
     private final List<Candidate> candidates = new ArrayList<>();
 
     /**
@@ -80,7 +79,7 @@ final class BpmnRivals {
 
     private @Nullable FlowNode visiting;
 
-    private BpmnRivals(Process process, Map<FlowNode, Receiver> receivers) {
+    private CompetingWaitSearch(Process process, Map<FlowNode, Receiver> receivers) {
         this.process = process;
         this.receivers = receivers;
         Map<FlowNode, WaitKey> keys = new LinkedHashMap<>();
@@ -106,12 +105,12 @@ final class BpmnRivals {
      * Returns the pairs of elements that may wait for the same message at the same time. Each pair lists its elements
      * in model order, and may occur more than once.
      */
-    static List<Rivals> find(Process process, List<FlowNode> nodes, Map<FlowNode, Receiver> receivers) {
-        BpmnRivals search = new BpmnRivals(process, receivers);
+    static List<CompetingWaits> find(Process process, List<FlowNode> nodes, Map<FlowNode, Receiver> receivers) {
+        CompetingWaitSearch search = new CompetingWaitSearch(process, receivers);
         return search.waits.isEmpty() ? List.of() : search.find(nodes);
     }
 
-    private List<Rivals> find(List<FlowNode> nodes) {
+    private List<CompetingWaits> find(List<FlowNode> nodes) {
         List<FlowNode> roots =
                 new ArrayList<>(nodes.stream().filter(TokenPaths::isLinkTarget).toList());
         changesElsewhere = roots.isEmpty() ? 0 : Assignments.ANY;
@@ -120,7 +119,7 @@ final class BpmnRivals {
         List<FlowNode> lastToFirst = TokenPaths.lastToFirst(roots);
         for (FlowNode node : lastToFirst) {
             visiting = node;
-            outlooks.put(node, entering(node));
+            upcomingByNode.put(node, entering(node));
         }
         visiting = null;
         inside(process, assignments.listeners(process.getExecutionListeners()));
@@ -133,7 +132,7 @@ final class BpmnRivals {
         return candidates.stream().map(this::judge).toList();
     }
 
-    private Rivals judge(Candidate pair) {
+    private CompetingWaits judge(Candidate pair) {
         long changes =
                 switch (pair.gap) {
                     case NONE -> 0;
@@ -146,7 +145,7 @@ final class BpmnRivals {
         List<Receiver> both = Stream.of(pair.one.receiver(), pair.other.receiver())
                 .sorted(Comparator.comparingInt(receiver -> positions.getOrDefault(receiver, 0)))
                 .toList();
-        return new Rivals(both.get(0), both.get(1), pair.certain && (pair.one.affectedBy() & changes) == 0);
+        return new CompetingWaits(both.get(0), both.get(1), pair.certain && (pair.one.affectedBy() & changes) == 0);
     }
 
     private void addBeside(FlowNode node, long changes) {
@@ -157,8 +156,8 @@ final class BpmnRivals {
      * Returns the event subscriptions and variable changes that may follow when a token enters the node. A start or
      * boundary event is entered when it is triggered.
      */
-    private Outlook entering(FlowNode node) {
-        Outlook next = leaving(node);
+    private UpcomingWaits entering(FlowNode node) {
+        UpcomingWaits next = leaving(node);
         if (Bpmn.isProcessStart(node)) {
             // A start event sets its out parameters before any event subscription is created, so only its execution
             // listeners can change a correlation key.
@@ -166,34 +165,34 @@ final class BpmnRivals {
         }
         Receiver receiver = receivers.get(node);
         next = next.after(assignments.onLeaving(node, receiver != null && !receiver.plainMessage()));
-        Outlook outlook;
+        UpcomingWaits upcoming;
         if (node instanceof Activity activity) {
-            outlook = atActivity(activity, next);
+            upcoming = atActivity(activity, next);
         } else if (TokenPaths.isWaitState(node)) {
-            outlook = Outlook.together(List.of(subscription(node), next.afterWaiting()));
+            upcoming = UpcomingWaits.together(List.of(subscription(node), next.afterWaiting()));
         } else {
             // The steps after a join run after the joined branches, and not in parallel with them.
-            outlook = TokenPaths.isJoin(node) ? next.later().optional() : next;
+            upcoming = TokenPaths.isJoin(node) ? next.later().optional() : next;
         }
-        return outlook.after(assignments.onEntry(node));
+        return upcoming.after(assignments.onEntry(node));
     }
 
-    private Outlook leaving(FlowNode node) {
+    private UpcomingWaits leaving(FlowNode node) {
         List<SequenceFlow> flows = TokenPaths.flows(node);
         if (node instanceof ExclusiveGateway) {
-            return Outlook.either(flows.stream().map(this::taking).toList());
+            return UpcomingWaits.either(flows.stream().map(this::taking).toList());
         } else if (node instanceof EventGateway) {
             return atEventGateway(flows);
         }
-        List<Outlook> branches = flows.stream()
+        List<UpcomingWaits> branches = flows.stream()
                 .map(flow -> TokenPaths.isAlwaysTaken(node, flow)
                         ? taking(flow)
                         : taking(flow).optional())
                 .toList();
         if (branches.size() < 2) {
-            return Outlook.together(branches);
+            return UpcomingWaits.together(branches);
         }
-        Outlook all = Outlook.together(branches);
+        UpcomingWaits all = UpcomingWaits.together(branches);
         changesElsewhere |= all.changesEver();
         noteChangesBeside(flows, branches);
         compareNeighbours(flows, branches);
@@ -204,10 +203,10 @@ final class BpmnRivals {
     }
 
     /** Records for each parallel branch which variables the other branches may change. */
-    private void noteChangesBeside(List<SequenceFlow> flows, List<Outlook> branches) {
+    private void noteChangesBeside(List<SequenceFlow> flows, List<UpcomingWaits> branches) {
         long byAny = 0;
         long bySeveral = 0;
-        for (Outlook branch : branches) {
+        for (UpcomingWaits branch : branches) {
             bySeveral |= byAny & branch.changesAtOnce();
             byAny |= branch.changesAtOnce();
         }
@@ -222,8 +221,8 @@ final class BpmnRivals {
      * Checks whether waits at adjacent targets of a fork match the same message. Flowable enters the targets in the
      * order of their flows, so no step runs between two adjacent targets.
      */
-    private void compareNeighbours(List<SequenceFlow> flows, List<Outlook> branches) {
-        List<Outlook> neighbours = new ArrayList<>();
+    private void compareNeighbours(List<SequenceFlow> flows, List<UpcomingWaits> branches) {
+        List<UpcomingWaits> neighbours = new ArrayList<>();
         for (int i = 0; i < flows.size(); i++) {
             FlowNode target = TokenPaths.target(flows.get(i));
             if (branches.get(i).changesAtOnce() != 0) {
@@ -236,18 +235,19 @@ final class BpmnRivals {
         compare(neighbours, Gap.NONE, false);
     }
 
-    private Outlook atEventGateway(List<SequenceFlow> flows) {
-        Outlook chosen = Outlook.either(flows.stream().map(this::taking).toList());
-        List<Outlook> events = new ArrayList<>(flows.stream()
+    private UpcomingWaits atEventGateway(List<SequenceFlow> flows) {
+        UpcomingWaits chosen =
+                UpcomingWaits.either(flows.stream().map(this::taking).toList());
+        List<UpcomingWaits> events = new ArrayList<>(flows.stream()
                 .map(flow -> at(TokenPaths.target(flow), taking(flow)).after(chosen.changesAtOnce()))
                 .toList());
         compare(events, Gap.NONE, true);
         events.add(chosen.later());
-        return Outlook.together(events);
+        return UpcomingWaits.together(events);
     }
 
-    private Outlook atActivity(Activity activity, Outlook next) {
-        Outlook content = activity instanceof SubProcess scope ? inside(scope, 0) : subscription(activity);
+    private UpcomingWaits atActivity(Activity activity, UpcomingWaits next) {
+        UpcomingWaits content = activity instanceof SubProcess scope ? inside(scope, 0) : subscription(activity);
         boolean stops = content.stops() || TokenPaths.isWaitState(activity);
         int instances = instances(activity, content.after(assignments.onEntry(activity)));
 
@@ -256,24 +256,24 @@ final class BpmnRivals {
         // boundary events subscribe after the activity has begun, and outside the instances' variable scope.
         long ofInstances =
                 activity.getLoopCharacteristics() == null ? 0 : assignments.onEntry(activity) | content.changesAtOnce();
-        Outlook guarded = guarded(guards, content.after(ofInstances), stops, receivers.get(activity));
+        UpcomingWaits guarded = guarded(guards, content.after(ofInstances), stops, receivers.get(activity));
 
-        List<Outlook> exits = new ArrayList<>(List.of(next));
-        guards.stream().filter(Bpmn::interrupts).forEach(guard -> exits.add(outlook(guard)));
-        Outlook exit = Outlook.either(exits).after(content.changesEver());
+        List<UpcomingWaits> exits = new ArrayList<>(List.of(next));
+        guards.stream().filter(Bpmn::interrupts).forEach(guard -> exits.add(upcoming(guard)));
+        UpcomingWaits exit = UpcomingWaits.either(exits).after(content.changesEver());
         if (TokenPaths.mayBeSkipped(activity) || instances == 0) {
-            return Outlook.together(List.of(guarded.optional(), exit.later()));
+            return UpcomingWaits.together(List.of(guarded.optional(), exit.later()));
         } else if (stops) {
-            return Outlook.together(List.of(guarded, exit.afterWaiting()));
+            return UpcomingWaits.together(List.of(guarded, exit.afterWaiting()));
         }
-        return Outlook.together(List.of(guarded.optional(), TokenPaths.isPassed(activity) ? exit : exit.later()));
+        return UpcomingWaits.together(List.of(guarded.optional(), TokenPaths.isPassed(activity) ? exit : exit.later()));
     }
 
     /**
      * Checks whether the parallel instances of a multi-instance activity wait for the same message. Returns the minimum
      * number of instances.
      */
-    private int instances(Activity activity, Outlook content) {
+    private int instances(Activity activity, UpcomingWaits content) {
         MultiInstanceLoopCharacteristics loop = activity.getLoopCharacteristics();
         if (loop == null) {
             return 1;
@@ -294,9 +294,9 @@ final class BpmnRivals {
         return count == null ? 0 : count;
     }
 
-    private Outlook inside(FlowElementsContainer scope, long changesAtStart) {
-        Outlook main = Outlook.either(
-                TokenPaths.starts(scope).stream().map(this::outlook).toList());
+    private UpcomingWaits inside(FlowElementsContainer scope, long changesAtStart) {
+        UpcomingWaits main = UpcomingWaits.either(
+                TokenPaths.starts(scope).stream().map(this::upcoming).toList());
         return guarded(TokenPaths.eventSubProcessStarts(scope), main.after(changesAtStart), main.stops(), null);
     }
 
@@ -309,21 +309,23 @@ final class BpmnRivals {
      * @param host the receiver to which the guards are attached, if any
      * @return the waits and variable changes that may occur in the scope, including those of its guards
      */
-    private Outlook guarded(List<? extends FlowNode> guards, Outlook content, boolean stops, @Nullable Receiver host) {
+    private UpcomingWaits guarded(
+            List<? extends FlowNode> guards, UpcomingWaits content, boolean stops, @Nullable Receiver host) {
         if (guards.isEmpty()) {
             return content;
         }
-        List<Outlook> subscriptions = guards.stream().map(this::subscription).toList();
+        List<UpcomingWaits> subscriptions =
+                guards.stream().map(this::subscription).toList();
         compare(subscriptions, Gap.NONE, true);
-        List<Outlook> parts = new ArrayList<>(List.of(content));
+        List<UpcomingWaits> parts = new ArrayList<>(List.of(content));
         for (FlowNode guard : guards) {
             if (!Bpmn.interrupts(guard)) {
-                changesElsewhere |= outlook(guard).changesEver();
-                parts.add(outlook(guard).afterWaiting().optional());
+                changesElsewhere |= upcoming(guard).changesEver();
+                parts.add(upcoming(guard).afterWaiting().optional());
             }
         }
-        Outlook spanned = Outlook.together(parts);
-        Outlook all = Outlook.together(subscriptions);
+        UpcomingWaits spanned = UpcomingWaits.together(parts);
+        UpcomingWaits all = UpcomingWaits.together(subscriptions);
         Map<WaitKey, Wait> byKey = all.byKey();
         for (Wait wait : spanned.waits()) {
             Gap gap = wait.receiver().equals(host) ? Gap.NONE : wait.always() && wait.atOnce() ? Gap.STEPS : Gap.TIME;
@@ -337,7 +339,7 @@ final class BpmnRivals {
                     .forEach(wait ->
                             add(guard, wait, wait.isCertain() && wait.receiver().equals(host), Gap.NONE));
         }
-        return Outlook.together(List.of(spanned, stops ? all : all.optional()));
+        return UpcomingWaits.together(List.of(spanned, stops ? all : all.optional()));
     }
 
     /**
@@ -346,7 +348,7 @@ final class BpmnRivals {
      * @param endTogether whether the waits also end at the same moment. If not, a wait with fewer correlation
      *     parameters may end before the message for the other wait arrives
      */
-    private void compare(List<Outlook> parts, Gap gap, boolean endTogether) {
+    private void compare(List<UpcomingWaits> parts, Gap gap, boolean endTogether) {
         Map<WaitKey, Wait> seen = new LinkedHashMap<>();
         Map<WaitKey, Integer> seenIn = new HashMap<>();
         for (int part = 0; part < parts.size(); part++) {
@@ -380,26 +382,26 @@ final class BpmnRivals {
         candidates.add(new Candidate(one, other, certain, gap, visiting));
     }
 
-    private Outlook taking(SequenceFlow flow) {
-        return outlook(TokenPaths.target(flow)).after(assignments.onEntry(flow));
+    private UpcomingWaits taking(SequenceFlow flow) {
+        return upcoming(TokenPaths.target(flow)).after(assignments.onEntry(flow));
     }
 
-    private Outlook outlook(FlowNode node) {
-        Outlook known = outlooks.get(node);
+    private UpcomingWaits upcoming(FlowNode node) {
+        UpcomingWaits known = upcomingByNode.get(node);
         if (known == null) { // not analyzed yet, because a loop leads back to this flow node
             changesElsewhere |= Assignments.ANY;
-            return Outlook.UNKNOWN;
+            return UpcomingWaits.UNKNOWN;
         }
         return known;
     }
 
-    private Outlook subscription(FlowNode node) {
+    private UpcomingWaits subscription(FlowNode node) {
         Wait wait = waits.get(node);
-        return wait == null ? Outlook.NOTHING : new Outlook(List.of(wait), 0, 0, true);
+        return wait == null ? UpcomingWaits.NOTHING : new UpcomingWaits(List.of(wait), 0, 0, true);
     }
 
-    /** Returns the outlook with only the waits at the flow node itself, without the waits at later nodes. */
-    private Outlook at(FlowNode node, Outlook outlook) {
-        return outlook.only(wait -> wait.receiver().equals(receivers.get(node)));
+    /** Keeps only the waits at the flow node itself, without the waits at later nodes. */
+    private UpcomingWaits at(FlowNode node, UpcomingWaits upcoming) {
+        return upcoming.only(wait -> wait.receiver().equals(receivers.get(node)));
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Knows whether a channel may have messages that were published in time, but are not in the inbox yet. Thread safe. */
 @Internal
-public final class Intake {
+public final class ChannelBacklogs {
 
     /**
      * Flowable's executor starts before the plugin, and stops after it. The limit frees the timers of a node on which
@@ -38,7 +38,7 @@ public final class Intake {
      *
      * @param quiet how long no old message must have arrived for a backlog to count as stored
      */
-    public Intake(ConsumerManager consumers, Duration quiet) {
+    public ChannelBacklogs(ConsumerManager consumers, Duration quiet) {
         this.consumers = consumers;
         this.quiet = quiet;
     }
@@ -56,13 +56,13 @@ public final class Intake {
     }
 
     /** Reads each fact of the database at most once, for any number of timers. Valid for one transaction. */
-    final class Facts {
+    final class Snapshot {
         private final InboxSession session;
         private @Nullable List<ChannelPause> pauses;
         private @Nullable List<ChannelId> resumed;
         private @Nullable List<LateArrival> late;
 
-        Facts(InboxSession session) {
+        Snapshot(InboxSession session) {
             this.session = session;
         }
 

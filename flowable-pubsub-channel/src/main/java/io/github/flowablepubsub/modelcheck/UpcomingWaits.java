@@ -12,20 +12,20 @@ import java.util.stream.Collectors;
 
 /**
  * The event subscriptions and variable changes that may follow once a token has reached a given element of a process.
- * Immutable, and of bounded size, so that combining outlooks takes constant time per outlook.
+ * Immutable, and of bounded size, so that combining them takes constant time for each part.
  *
  * @param waits the event subscriptions that the token may create, one for each {@link WaitKey}
  * @param changesAtOnce the {@linkplain Assignments variables} that the token may change before it first waits
  * @param changesEver the variables that the token may change at all
  * @param stops whether the token certainly comes to a wait state
  */
-record Outlook(List<Wait> waits, long changesAtOnce, long changesEver, boolean stops) {
+record UpcomingWaits(List<Wait> waits, long changesAtOnce, long changesEver, boolean stops) {
 
-    /** The outlook at the end of a path: no event subscriptions and no variable changes follow. */
-    static final Outlook NOTHING = new Outlook(List.of(), 0, 0, false);
+    /** The end of a path: no event subscriptions and no variable changes follow. */
+    static final UpcomingWaits NOTHING = new UpcomingWaits(List.of(), 0, 0, false);
 
     /** The result for a process path that is not analyzed, on which anything may happen. */
-    static final Outlook UNKNOWN = new Outlook(List.of(), Assignments.ANY, Assignments.ANY, false);
+    static final UpcomingWaits UNKNOWN = new UpcomingWaits(List.of(), Assignments.ANY, Assignments.ANY, false);
 
     /**
      * The maximum number of upcoming waits that are tracked. More distant ones are dropped, which can hide a finding
@@ -59,41 +59,41 @@ record Outlook(List<Wait> waits, long changesAtOnce, long changesEver, boolean s
     }
 
     /** Combines the upcoming waits and variable changes of parallel branches, which are all taken at the same time. */
-    static Outlook together(List<Outlook> parts) {
+    static UpcomingWaits together(List<UpcomingWaits> parts) {
         if (parts.size() == 1) {
             return parts.get(0);
         }
         Map<WaitKey, Wait> waits = new LinkedHashMap<>();
         long atOnce = 0;
         long ever = 0;
-        for (Outlook part : parts) {
+        for (UpcomingWaits part : parts) {
             part.waits.forEach(wait -> waits.merge(wait.key, wait, (a, b) -> b.doubt() < a.doubt() ? b : a));
             atOnce |= part.changesAtOnce;
             ever |= part.changesEver;
         }
-        return new Outlook(nearest(waits), atOnce, ever, parts.stream().anyMatch(Outlook::stops));
+        return new UpcomingWaits(nearest(waits), atOnce, ever, parts.stream().anyMatch(UpcomingWaits::stops));
     }
 
     /** Combines the upcoming waits and variable changes of alternative branches, of which a token takes exactly one. */
-    static Outlook either(List<Outlook> parts) {
+    static UpcomingWaits either(List<UpcomingWaits> parts) {
         if (parts.size() < 2) {
             return parts.isEmpty() ? NOTHING : parts.get(0);
         }
         Map<WaitKey, Wait> waits = new LinkedHashMap<>();
         Map<WaitKey, Integer> paths = new HashMap<>();
-        for (Outlook part : parts) {
+        for (UpcomingWaits part : parts) {
             for (Wait wait : part.waits) {
                 waits.merge(wait.key, wait, (a, b) -> a.limitedTo(b.always, b.atOnce, b.keyKept));
                 paths.merge(wait.key, 1, Integer::sum);
             }
         }
         waits.replaceAll((key, wait) -> wait.limitedTo(paths.getOrDefault(key, 0) == parts.size(), true, true));
-        Outlook all = together(parts);
-        return new Outlook(
+        UpcomingWaits all = together(parts);
+        return new UpcomingWaits(
                 nearest(waits),
                 all.changesAtOnce,
                 all.changesEver,
-                parts.stream().allMatch(Outlook::stops));
+                parts.stream().allMatch(UpcomingWaits::stops));
     }
 
     private static List<Wait> nearest(Map<WaitKey, Wait> waits) {
@@ -108,7 +108,7 @@ record Outlook(List<Wait> waits, long changesAtOnce, long changesEver, boolean s
      * Drops a wait if the step explicitly assigns one of its correlation variables, because the wait then has a
      * different correlation key.
      */
-    Outlook after(long changes) {
+    UpcomingWaits after(long changes) {
         if (changes == 0) {
             return this;
         }
@@ -116,26 +116,26 @@ record Outlook(List<Wait> waits, long changesAtOnce, long changesEver, boolean s
                 .filter(wait -> (wait.affectedBy & changes & Assignments.NAMED) == 0)
                 .map(wait -> wait.limitedTo(true, true, (wait.affectedBy & changes) == 0))
                 .toList();
-        return new Outlook(kept, changesAtOnce | changes, changesEver | changes, stops);
+        return new UpcomingWaits(kept, changesAtOnce | changes, changesEver | changes, stops);
     }
 
     /** Returns these upcoming waits as seen by a token that must first pass a wait state. */
-    Outlook afterWaiting() {
-        return new Outlook(later().waits, 0, changesEver, true);
+    UpcomingWaits afterWaiting() {
+        return new UpcomingWaits(later().waits, 0, changesEver, true);
     }
 
     /** Returns these upcoming waits as seen by a token that must first pass a step that may or may not wait. */
-    Outlook later() {
-        return new Outlook(map(wait -> wait.limitedTo(true, false, true)), changesAtOnce, changesEver, stops);
+    UpcomingWaits later() {
+        return new UpcomingWaits(map(wait -> wait.limitedTo(true, false, true)), changesAtOnce, changesEver, stops);
     }
 
     /** Returns these upcoming waits as seen from before a condition, so that none of them is certain. */
-    Outlook optional() {
-        return new Outlook(map(wait -> wait.limitedTo(false, true, true)), changesAtOnce, changesEver, false);
+    UpcomingWaits optional() {
+        return new UpcomingWaits(map(wait -> wait.limitedTo(false, true, true)), changesAtOnce, changesEver, false);
     }
 
-    Outlook only(Predicate<Wait> wanted) {
-        return new Outlook(waits.stream().filter(wanted).toList(), changesAtOnce, changesEver, stops);
+    UpcomingWaits only(Predicate<Wait> wanted) {
+        return new UpcomingWaits(waits.stream().filter(wanted).toList(), changesAtOnce, changesEver, stops);
     }
 
     Map<WaitKey, Wait> byKey() {

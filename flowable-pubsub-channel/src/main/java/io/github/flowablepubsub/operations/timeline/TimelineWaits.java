@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the inbox messages that belong to the current and interrupted waits of the instances of one business order. A
  * wait's correlation key may differ from the order's key, as with the number of one parcel. Use within a transaction.
  */
-final class OrderWaits {
+final class TimelineWaits {
     private static final int MAX_KEYS = 500;
 
     /**
@@ -47,7 +47,7 @@ final class OrderWaits {
     private final List<WaitingInstance> current;
     private final List<InterruptedWait> interrupted;
 
-    OrderWaits(
+    TimelineWaits(
             InboxSession session,
             ChannelRegistry channels,
             List<ActivityHistory> histories,

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds receivers that take messages away from each other, or that get one message twice. */
-record RivalRules(Deployed deployed) {
+record CompetingReceiverRules(Deployed deployed) {
 
     private record Element(Model model, Receiver receiver) {}
 
@@ -40,8 +40,8 @@ record RivalRules(Deployed deployed) {
      * preferring a certain conflict to a possible one.
      */
     private Stream<Problem> ambiguous(Model model) {
-        Map<Receiver, Rivals> byFirst = new LinkedHashMap<>();
-        Stream.concat(model.rivals().stream(), withStartEvents(model))
+        Map<Receiver, CompetingWaits> byFirst = new LinkedHashMap<>();
+        Stream.concat(model.competingWaits().stream(), withStartEvents(model))
                 .forEach(pair -> byFirst.merge(
                         pair.first(), pair, (one, other) -> other.certain() && !one.certain() ? other : one));
         return byFirst.values().stream()
@@ -53,7 +53,7 @@ record RivalRules(Deployed deployed) {
      * Finds the receivers that compete with a start event of their own model, which is always subscribed. A unique
      * start does not compete with the waits of its running instance.
      */
-    private static Stream<Rivals> withStartEvents(Model model) {
+    private static Stream<CompetingWaits> withStartEvents(Model model) {
         Map<WaitKey, Receiver> starts = new HashMap<>();
         List<Receiver> receivers =
                 model.receivers().stream().filter(Receiver::receivesFixedEvent).toList();
@@ -66,7 +66,7 @@ record RivalRules(Deployed deployed) {
                 .filter(start -> other.role().waits()
                         ? start.role() == Role.STARTS
                         : other.role().startsByItself())
-                .map(start -> new Rivals(start, other, true)));
+                .map(start -> new CompetingWaits(start, other, true)));
     }
 
     /** Returns whether a Pub/Sub channel delivers what the receiver waits for, and allows only one receiver. */
@@ -85,10 +85,10 @@ record RivalRules(Deployed deployed) {
                 && sources.stream().noneMatch(channel -> channel.allowsSeveralReceivers(receiver.name()));
     }
 
-    private static Problem ambiguous(Model model, Rivals rivals) {
-        Receiver first = rivals.first();
-        Receiver second = rivals.second();
-        boolean certain = rivals.certain();
+    private static Problem ambiguous(Model model, CompetingWaits pair) {
+        Receiver first = pair.first();
+        Receiver second = pair.second();
+        boolean certain = pair.certain();
         String awaited = (first.plainMessage() ? "message " : "event ") + first.name();
         String problem;
         String fix = "Wait at one of them only, or set policy.cardinality to all.";

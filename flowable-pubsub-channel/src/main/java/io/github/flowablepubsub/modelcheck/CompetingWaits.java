@@ -10,4 +10,4 @@ import io.github.flowablepubsub.model.Receiver;
  * @param certain whether the model proves that both event subscriptions exist at the same time, with the same
  *     correlation values
  */
-record Rivals(Receiver first, Receiver second, boolean certain) {}
+record CompetingWaits(Receiver first, Receiver second, boolean certain) {}
