@@ -8,7 +8,6 @@ import io.github.flowablepubsub.delivery.correlation.InstanceLocks;
 import io.github.flowablepubsub.delivery.correlation.Outcome;
 import io.github.flowablepubsub.delivery.correlation.PendingMessage;
 import io.github.flowablepubsub.events.Tracing;
-import io.github.flowablepubsub.modelcheck.IgnoredFindings;
 import io.github.flowablepubsub.store.Triggered;
 import java.util.function.BooleanSupplier;
 
@@ -25,11 +24,12 @@ final class Nothing extends Correlator {
         super(
                 node.configuration(),
                 node.eventRegistry(),
+                node.channels(),
                 new MessageReader(
                         definitions, new DelegateExpressions(node.eventRegistry()), (channel, revision) -> ""),
                 definitions,
                 Tracing.NONE,
-                IgnoredFindings.NONE);
+                (finding, key, element) -> false);
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.github.flowablepubsub.channel.pipeline.KeyReader;
 import io.github.flowablepubsub.channel.pipeline.MessageKeys;
 import io.github.flowablepubsub.channel.pipeline.MessageReader;
 import io.github.flowablepubsub.channel.pipeline.ReadResult;
+import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
+import io.github.flowablepubsub.delivery.correlation.TriggerChecks;
 import io.github.flowablepubsub.inbox.FilterVerdict;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Incoming;
@@ -26,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recomputes a row's event, correlation, order and deduplication keys from the currently deployed channel and event
  * files. Applies to a row that was stored without keys, or that an operator retries. The row is then ordered and
- * deduplicated like any other, and a reopened row must pass the {@link CopyRule}. Runs under the lock of the row's current lane.
+ * deduplicated like any other, and a reopened row must pass the {@link TriggerChecks}. Runs under the lock of the
+ * row's current lane.
  */
 @Internal
 public final class Rekeying {
@@ -65,7 +68,13 @@ public final class Rekeying {
      * @param write false if the database has refused the new keys; the message is then only checked against the
      *     channel's filter
      */
-    Result apply(InboxSession session, RegisteredChannel channel, InboxRow row, Incoming message, boolean write) {
+    Result apply(
+            InboxSession session,
+            RegisteredChannel channel,
+            InboxRow row,
+            Incoming message,
+            boolean write,
+            TriggerChecks checks) {
         Result result = updateKeys(session, channel, row, message, write);
         // A row that has moved is checked in its new lane. Copies that return to lanes of their own are checked here
         // too, oldest first, because there each would find the other pending.
@@ -75,7 +84,8 @@ public final class Rekeying {
         if (!row.searchesCopies() || !checked) {
             return result;
         }
-        return unless(copyRule(session, channel, row.id()).conflict(updates.predecessors(channel.id())), result);
+        Undelivered objection = checks.beforeSearch(channel, stored(session, row));
+        return objection == null ? result : new Rejected(RowChange.parked(objection.reason(), objection.error()));
     }
 
     /**
@@ -126,9 +136,11 @@ public final class Rekeying {
                 ? EnteredMessages.conflict(session, row.id(), channel.config().equivalentEvents(keyed.eventKey()))
                 : null;
         if (conflict == null && row.searchesCopies() && row.correlationKey() == null) {
-            conflict = copyRule(session, channel, row.id()).conflictWithResend(keyed.dedupKey() != null);
+            InboxMessage stored = stored(session, row);
+            conflict = new CopyRule(session, stored, channel.config().equivalentEvents(stored.eventKey()))
+                    .conflictWithResend(keyed.dedupKey() != null);
         }
-        return unless(conflict, new Moved(result.fresh().get(0).lane()));
+        return conflict == null ? new Moved(result.fresh().get(0).lane()) : new Rejected(conflict);
     }
 
     /**
@@ -141,13 +153,8 @@ public final class Rekeying {
                 : new Unchanged(reading instanceof ReadResult.UnknownEvent unknown ? unknown : null);
     }
 
-    private static CopyRule copyRule(InboxSession session, RegisteredChannel channel, long row) {
-        InboxMessage stored = Objects.requireNonNull(session.operators().message(row));
-        return new CopyRule(session, stored, channel.config().equivalentEvents(stored.eventKey()));
-    }
-
-    private static Result unless(@Nullable RowChange conflict, Result result) {
-        return conflict == null ? result : new Rejected(conflict);
+    private static InboxMessage stored(InboxSession session, InboxRow row) {
+        return Objects.requireNonNull(session.operators().message(row.id()));
     }
 
     private static boolean hasOtherKeys(InboxRow row, MessageKeys keys) {

@@ -22,11 +22,6 @@ public final class MessageUpdates {
         this.predecessors = predecessors;
     }
 
-    /** Returns the channels whose deduplication keys a channel has taken over. */
-    public List<ChannelId> predecessors(ChannelId channel) {
-        return predecessors.apply(channel);
-    }
-
     /**
      * Returns whether {@link #rekey} would change the row's deduplication key or body hash. The hash changes if the row
      * was stored before its event definition named the header fields.

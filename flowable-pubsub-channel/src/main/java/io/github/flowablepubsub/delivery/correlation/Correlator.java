@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.delivery.correlation;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.channel.pipeline.EventDefinitions;
@@ -43,6 +44,7 @@ public class Correlator {
     private final Correlation byLookup;
     private final ReceiverQueries queries;
     private final ManualDelivery manualDelivery;
+    private final TriggerChecks checks;
     private final MessageReader reader;
     private final Tracing tracing;
     private final EventRegistryEngineConfiguration eventRegistry;
@@ -50,22 +52,19 @@ public class Correlator {
     public Correlator(
             ProcessEngineConfigurationImpl engine,
             EventRegistryEngineConfiguration eventRegistry,
+            ChannelRegistry channels,
             MessageReader reader,
             EventDefinitions definitions,
             Tracing tracing,
             Ignored ignored) {
         this.receivers = new Receivers(engine);
         this.appConsumers = new AppConsumers(eventRegistry);
-        ReceiverSearch search = new ReceiverSearch(receivers, definitions, appConsumers);
-        Misfits misfits = new Misfits(receivers, definitions, ignored);
-        // Leftovers come first, because a retry passes their check whatever the message was parked for.
-        TriggerChecks checks =
-                new TriggerChecks(new Leftovers(receivers), misfits::missingCorrelation, misfits::unknownField);
-        this.bySubscriptions = new SubscriptionCorrelation(receivers, search, checks, appConsumers, definitions);
-        this.byLookup = new LookupCorrelation(new DelegateExpressions(eventRegistry), definitions, receivers);
-        this.queries = new ReceiverQueries(receivers, search, checks, reader);
-        this.manualDelivery =
-                new ManualDelivery(receivers, search, misfits, appConsumers, reader, definitions, tracing);
+        this.checks = new TriggerChecks(channels, receivers, new ModelMismatches(receivers, definitions, ignored));
+        ReceiverSearch search = new ReceiverSearch(receivers, definitions, appConsumers, checks);
+        this.bySubscriptions = new SubscriptionCorrelation(search);
+        this.byLookup = new LookupCorrelation(new DelegateExpressions(eventRegistry), definitions, receivers, checks);
+        this.queries = new ReceiverQueries(search, reader);
+        this.manualDelivery = new ManualDelivery(search, reader, tracing);
         this.reader = reader;
         this.tracing = tracing;
         this.eventRegistry = eventRegistry;
@@ -82,6 +81,10 @@ public class Correlator {
 
     public ReceiverQueries queries() {
         return queries;
+    }
+
+    public TriggerChecks checks() {
+        return checks;
     }
 
     public ManualDelivery manualDelivery() {

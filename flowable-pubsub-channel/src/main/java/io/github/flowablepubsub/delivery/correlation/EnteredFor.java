@@ -3,9 +3,14 @@ package io.github.flowablepubsub.delivery.correlation;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
+import io.github.flowablepubsub.delivery.correlation.TriggerChecks.Subject;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
+import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.EnteredMessages;
+import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -82,11 +87,26 @@ public record EnteredFor(String hash, @Nullable Long seenUntil) {
         return hash.equals(hashOf(receiver.getId()));
     }
 
-    /**
-     * Returns whether this wait has received another message since the operator drafted the message with the given id.
-     * Call this method while delivering the entered message, under the instance's lock.
-     */
-    boolean wasAnswered(RegisteredChannel channel, String messageId) {
+    /** Objects if the wait of an entered message is not among its receivers, or has had another message meanwhile. */
+    static @Nullable Undelivered waitIsGone(Subject subject) {
+        EnteredFor wait = subject.entered();
+        InboxRow row = subject.row();
+        if (wait == null || row == null || subject.channel().config().hasLookup()) {
+            return null;
+        }
+        Undelivered rejection = subject.found().rejection();
+        boolean missing = rejection == null
+                ? subject.found().receivers().stream().noneMatch(wait::is)
+                : rejection.reason() == Reason.NO_MATCH && !rejection.receiverPending();
+        return missing || wait.wasAnswered(subject.channel(), row.messageId())
+                ? Outcome.undelivered(
+                        Reason.SUBSCRIPTION_GONE,
+                        ErrorText.ofDetails("It was entered for one wait, and answers no other"))
+                : null;
+    }
+
+    /** Returns whether this wait has received another message since the draft. Requires the instance's lock. */
+    private boolean wasAnswered(RegisteredChannel channel, String messageId) {
         InboxSession session = InboxSession.of(Context.getCommandContext());
         return seenUntil != null
                 && session.instances().messagesWithId(List.of(channel.id()), messageId).stream()

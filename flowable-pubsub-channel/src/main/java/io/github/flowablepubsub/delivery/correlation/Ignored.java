@@ -3,8 +3,8 @@ package io.github.flowablepubsub.delivery.correlation;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Reason;
 
-/** The misfits that the app has accepted. */
+/** The findings of the model check that the application ignores. */
 @Internal
 public interface Ignored {
-    boolean contains(Reason misfit, String definitionKey, String element);
+    boolean contains(Reason finding, String definitionKey, String element);
 }

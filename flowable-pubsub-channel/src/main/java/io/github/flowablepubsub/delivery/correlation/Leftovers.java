@@ -5,6 +5,7 @@ import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelPolicy.OnLeftover;
 import io.github.flowablepubsub.delivery.correlation.Fanout.Target;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
+import io.github.flowablepubsub.delivery.correlation.TriggerChecks.Subject;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.model.Bpmn;
@@ -39,16 +40,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It judges by the inbox's rows, so it sees no further back than they are kept.
  */
-final class Leftovers implements TriggerChecks.Check {
+record Leftovers(Receivers receivers) {
 
-    private final Receivers receivers;
-
-    Leftovers(Receivers receivers) {
-        this.receivers = receivers;
-    }
-
-    @Override
-    public @Nullable Undelivered of(Target target, ChannelConfig channel, @Nullable InboxRow row) {
+    @Nullable
+    Undelivered check(Subject subject, Target target) {
+        InboxRow row = subject.row();
+        ChannelConfig channel = subject.channel().config();
         EventSubscription to = target.to();
         WaitTimes buffered = row == null ? null : row.buffered();
         if (row == null || buffered == null || !appliesTo(row, channel) || to.getExecutionId() == null) {

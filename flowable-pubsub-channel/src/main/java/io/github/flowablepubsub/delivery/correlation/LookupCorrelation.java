@@ -9,6 +9,7 @@ import io.github.flowablepubsub.channel.pipeline.ParsedMessage;
 import io.github.flowablepubsub.channel.pipeline.ReadResult;
 import io.github.flowablepubsub.delivery.correlation.Correlation.Trigger;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
+import io.github.flowablepubsub.delivery.correlation.ReceiverSearch.Found;
 import io.github.flowablepubsub.guard.LookupCalls;
 import io.github.flowablepubsub.guard.LookupMistakeException;
 import io.github.flowablepubsub.guard.PendingContinuations;
@@ -44,11 +45,14 @@ final class LookupCorrelation implements Correlation {
     private final DelegateExpressions beans;
     private final EventDefinitions definitions;
     private final Tokens tokens;
+    private final TriggerChecks checks;
 
-    LookupCorrelation(DelegateExpressions beans, EventDefinitions definitions, Receivers receivers) {
+    LookupCorrelation(
+            DelegateExpressions beans, EventDefinitions definitions, Receivers receivers, TriggerChecks checks) {
         this.beans = beans;
         this.definitions = definitions;
         this.tokens = new StoredTokens(receivers);
+        this.checks = checks;
     }
 
     @Override
@@ -65,7 +69,8 @@ final class LookupCorrelation implements Correlation {
             // An early message overtakes nothing, so the look-up is not asked about the older ones.
             return isNext -> early(message.channel(), read, answer);
         }
-        return isNext -> isNext.getAsBoolean() ? deliver(answer, locks, beforeApplicationCode) : new Outcome.NotNext();
+        return isNext ->
+                isNext.getAsBoolean() ? deliver(pending, answer, locks, beforeApplicationCode) : new Outcome.NotNext();
     }
 
     private ReadResult readWithCurrentDefinitions(ParsedMessage message) {
@@ -173,7 +178,12 @@ final class LookupCorrelation implements Correlation {
         return hint == null ? early : early.withHint(hint);
     }
 
-    private static Outcome deliver(Answer answer, InstanceLocks locks, Runnable beforeAction) {
+    private Outcome deliver(PendingMessage message, Answer answer, InstanceLocks locks, Runnable beforeAction) {
+        Outcome objection =
+                checks.beforeTrigger(message.parsed().channel(), Found.NONE, message.row(), message.enteredFor());
+        if (objection != null) {
+            return objection;
+        }
         Runnable afterCall = () -> UnlockedBranches.check(locks);
         for (Delivery delivery : answer.deliveries()) {
             beforeAction.run();

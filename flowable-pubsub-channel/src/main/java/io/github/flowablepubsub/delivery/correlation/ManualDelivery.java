@@ -2,12 +2,13 @@ package io.github.flowablepubsub.delivery.correlation;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
-import io.github.flowablepubsub.channel.pipeline.EventDefinitions;
 import io.github.flowablepubsub.channel.pipeline.MessageReader;
 import io.github.flowablepubsub.channel.pipeline.ParsedMessage;
 import io.github.flowablepubsub.channel.pipeline.ReadResult;
 import io.github.flowablepubsub.channel.pipeline.SchemaUnavailableException;
+import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.events.Tracing;
+import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.store.RowChange;
@@ -15,34 +16,25 @@ import io.github.flowablepubsub.store.Triggered;
 import java.util.List;
 import java.util.function.Supplier;
 import org.flowable.eventsubscription.api.EventSubscription;
+import org.jspecify.annotations.Nullable;
 
 /** Delivers a message to a receiver that an operator chooses. */
 @Internal
 public final class ManualDelivery {
 
-    private final Receivers receivers;
     private final ReceiverSearch search;
-    private final Misfits misfits;
-    private final AppConsumers appConsumers;
     private final MessageReader reader;
-    private final EventDefinitions definitions;
     private final Tracing tracing;
 
-    ManualDelivery(
-            Receivers receivers,
-            ReceiverSearch search,
-            Misfits misfits,
-            AppConsumers appConsumers,
-            MessageReader reader,
-            EventDefinitions definitions,
-            Tracing tracing) {
-        this.receivers = receivers;
+    ManualDelivery(ReceiverSearch search, MessageReader reader, Tracing tracing) {
         this.search = search;
-        this.misfits = misfits;
-        this.appConsumers = appConsumers;
         this.reader = reader;
-        this.definitions = definitions;
         this.tracing = tracing;
+    }
+
+    /** Throws a {@link NotReceivingException} if no receiver may get the message. Call it before taking instance locks. */
+    public void check(RegisteredChannel channel, InboxMessage message, String receiver) {
+        refuse(search.checks().beforeSearch(channel, message), receiver);
     }
 
     /**
@@ -60,23 +52,31 @@ public final class ManualDelivery {
         CurrentDelivery.begin(channel.id(), message.messageId());
         locks.beginSearch(channel.id(), message);
         EventSubscription to = ReceiverSearch.underLocks(
-                locks, () -> ReceiverSelection.chosenByOperator(route.find(), receiver, receivers::details), List::of);
-        if (receivers.isSuspended(to)) {
-            throw new NotReceivingException(receiver + " is suspended; activate it, then deliver the message");
-        } else if (receivers.hasUnsentRequest(to)) {
-            throw new NotReceivingException(receiver + " has not sent its request yet; retry its send job first");
-        }
-        Outcome.Undelivered misfit = misfits.unknownField(new Fanout.Target(route, to), channel.config(), null);
-        if (misfit != null) {
-            throw new NotReceivingException(
-                    misfit.error().whole() + ". Otherwise add the field to the event, and map it");
-        }
+                locks,
+                () -> ReceiverSelection.chosenByOperator(route.find(), receiver, search.receivers()::details),
+                List::of);
+        refuse(search.checks().forChosenReceiver(channel, new Fanout.Target(route, to)), receiver);
         boolean unused = tracing.correlate(channel.id(), channel.config().subscriptions(), message, () -> {
             route.deliver(to);
             UnlockedBranches.check(locks);
-            return appConsumers.handle(route.event);
+            return search.appConsumers().handle(route.event);
         });
         return RowChange.delivered(new Triggered(TriggeredReceivers.of(to))).withNote(parsed.note());
+    }
+
+    private static void refuse(@Nullable Undelivered objection, String receiver) {
+        if (objection != null) {
+            String error = objection.error().whole();
+            throw new NotReceivingException(
+                    switch (objection.reason()) {
+                        case DUPLICATE_CONFLICT ->
+                            error + ". Retry it instead: it is then parked as a conflict, whose page shows both";
+                        case SUSPENDED -> receiver + " is suspended; activate it, then deliver the message";
+                        case NO_MATCH -> receiver + " has not sent its request yet; retry its send job first";
+                        case UNKNOWN_FIELD -> error + ". Otherwise add the field to the event, and map it";
+                        default -> error;
+                    });
+        }
     }
 
     /**
@@ -88,7 +88,7 @@ public final class ManualDelivery {
         return ReceiverSelection.candidates(
                 routeOfOnlyEvent(channel, () -> reader.readUnfiltered(channel, message))
                         .find(),
-                receivers::details);
+                search.receivers()::details);
     }
 
     private Route routeOfOnlyEvent(RegisteredChannel channel, Supplier<ReadResult> read) {
@@ -96,7 +96,7 @@ public final class ManualDelivery {
             throw new NotReceivingException("The look-up of channel " + channel.id()
                     + " chooses the receiver, so you can't choose one. Retry the message to offer it again");
         }
-        definitions.refresh();
+        search.definitions().refresh();
         ReadResult reading;
         try {
             reading = read.get();

@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 public record PendingMessage(
         ParsedMessage parsed, @Nullable OffsetDateTime waitingSince, Duration age, @Nullable InboxRow row) {
 
+    @Nullable
+    EnteredFor enteredFor() {
+        return EnteredFor.namedBy(parsed.incoming().messageId());
+    }
+
     public PendingMessage storedAs(InboxRow stored) {
         return new PendingMessage(parsed, waitingSince, age, stored);
     }

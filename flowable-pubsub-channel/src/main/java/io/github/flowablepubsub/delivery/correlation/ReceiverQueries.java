@@ -31,13 +31,11 @@ public final class ReceiverQueries {
 
     private final Receivers receivers;
     private final ReceiverSearch search;
-    private final TriggerChecks checks;
     private final MessageReader reader;
 
-    ReceiverQueries(Receivers receivers, ReceiverSearch search, TriggerChecks checks, MessageReader reader) {
-        this.receivers = receivers;
+    ReceiverQueries(ReceiverSearch search, MessageReader reader) {
+        this.receivers = search.receivers();
         this.search = search;
-        this.checks = checks;
         this.reader = reader;
     }
 
@@ -67,7 +65,7 @@ public final class ReceiverQueries {
             return null;
         }
         try {
-            return checks.inPreview(channel, search.peek(channel, reading, wait), wait);
+            return search.checks().beforeTrigger(channel, search.peek(channel, reading, wait), null, wait);
         } catch (RuntimeException e) {
             String problem = explain(e, channel, events.events());
             return Outcome.undelivered(Reason.UNREADABLE, ErrorText.of(problem));

@@ -26,31 +26,17 @@ import org.flowable.eventsubscription.api.EventSubscription;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the receivers of a message by the policy of its channel, or the reason why it has none. */
-final class ReceiverSearch {
-
-    private final Receivers receivers;
-    private final EventDefinitions definitions;
-    private final AppConsumers appConsumers;
-
-    ReceiverSearch(Receivers receivers, EventDefinitions definitions, AppConsumers appConsumers) {
-        this.receivers = receivers;
-        this.definitions = definitions;
-        this.appConsumers = appConsumers;
-    }
-
-    /** Finds the receivers that a stored message would have if it were delivered now. Takes no lock. */
-    Found peek(PendingMessage message) {
-        return find(message, message.parsed().result(), SearchListener.NONE);
-    }
+record ReceiverSearch(
+        Receivers receivers, EventDefinitions definitions, AppConsumers appConsumers, TriggerChecks checks) {
 
     /** Finds the receivers that a parsed message would have if it arrived now. Takes no lock. */
     Found peek(RegisteredChannel channel, ReadResult reading, @Nullable EnteredFor wait) {
-        return find(channel, reading, null, wait, SearchListener.NONE);
+        return find(channel, reading, null, wait, null);
     }
 
-    /** Finds the receivers for a delivery, and may already lock an instance. Run it within {@link #underLocks}. */
-    Found findForDelivery(PendingMessage message, ReadResult reading, InstanceLocks locks) {
-        return find(message, reading, new Locking(locks));
+    /** Finds the receivers of a stored message. A delivery passes its locks, within {@link #underLocks}. */
+    Found find(PendingMessage message, ReadResult reading, @Nullable InstanceLocks locks) {
+        return find(message.parsed().channel(), reading, message.waitingSince(), message.enteredFor(), locks);
     }
 
     /** Runs a search for event subscriptions, and locks their instances, as {@link InstanceLocks#search} does. */
@@ -58,19 +44,14 @@ final class ReceiverSearch {
         return InstanceLocks.search(search, found -> locks.lockInstancesOf(receivers.apply(found)));
     }
 
-    private Found find(PendingMessage message, ReadResult reading, SearchListener listener) {
-        EnteredFor wait = EnteredFor.namedBy(message.parsed().incoming().messageId());
-        return find(message.parsed().channel(), reading, message.waitingSince(), wait, listener);
-    }
-
     private Found find(
             RegisteredChannel channel,
             ReadResult reading,
             @Nullable OffsetDateTime waitingSince,
             @Nullable EnteredFor wait,
-            SearchListener listener) {
+            @Nullable InstanceLocks locks) {
         if (reading instanceof ReadResult.Events events) {
-            Found found = find(events.events(), channel.config(), waitingSince, wait, listener);
+            Found found = find(events.events(), channel, waitingSince, wait, locks);
             Undelivered rejection = found.rejection();
             String hint = events.hint();
             return rejection == null || hint == null ? found : new Found(rejection.withHint(hint));
@@ -80,47 +61,45 @@ final class ReceiverSearch {
 
     private Found find(
             List<EventInstance> events,
-            ChannelConfig channel,
+            RegisteredChannel channel,
             @Nullable OffsetDateTime waitingSince,
             @Nullable EnteredFor wait,
-            SearchListener listener) {
+            @Nullable InstanceLocks locks) {
         List<Target> targets = new ArrayList<>();
         List<Route> unclaimed = new ArrayList<>();
-        SearchListener ofOnlyEvent = events.size() == 1 ? listener : SearchListener.NONE;
+        // Only the delivery of a single event locks its instance early, and narrows a repeated search to it.
+        InstanceLocks early = events.size() == 1 ? locks : null;
         for (EventInstance event : events) {
-            Route route = route(event, channel, ofOnlyEvent.onlyInstance());
+            Route route = route(event, channel.config(), early == null ? null : early.onlyInstance());
             String validationError = route.validationError();
             if (validationError != null) {
                 // A validation error never quotes the body, so it may be logged and shown to every operator.
                 return new Found(Outcome.undelivered(Reason.UNREADABLE, ErrorText.of(validationError)));
             }
             List<EventSubscription> matches = route.find();
-            ofOnlyEvent.matched(matches);
+            if (early != null) {
+                early.lockEarly(matches);
+            }
             if (matches.isEmpty() && appConsumers.isEmpty()) {
                 return new Found(route.noMatch());
             } else if (matches.isEmpty()) {
                 unclaimed.add(route);
             }
-            ChannelPolicy policy = channel.policy(event.getEventKey());
+            ChannelPolicy policy = channel.config().policy(event.getEventKey());
             ReceiverSelection choice = select(matches, policy, wait);
             if (!choice.ambiguous().isEmpty()) {
                 return new Found(
                         Outcome.undelivered(Reason.AMBIGUOUS, ErrorText.of(choice.describe(receivers::details))));
             }
             List<EventSubscription> chosen = choice.withoutSkipped(policy, waitingSince, receivers::isSuspended);
-            if (policy.cardinality() == ChannelPolicy.Cardinality.ALL) {
-                chosen = listener.audience(event, chosen);
+            if (locks != null && policy.cardinality() == ChannelPolicy.Cardinality.ALL) {
+                chosen = locks.audience().withoutNewcomers(event, chosen);
             }
             chosen.forEach(to -> targets.add(new Target(route, to)));
         }
-        for (Target target : targets) {
-            if (receivers.isSuspended(target.to())) {
-                return new Found(suspended(target, targets));
-            } else if (receivers.hasUnsentRequest(target.to())) {
-                return new Found(unsentRequest(target));
-            }
-        }
-        return new Found(targets, unclaimed, null);
+        Found found = new Found(targets, unclaimed, null);
+        Undelivered objection = checks.inSearch(channel, found);
+        return objection == null ? found : new Found(objection);
     }
 
     /**
@@ -171,24 +150,6 @@ final class ReceiverSearch {
                         .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    private Undelivered unsentRequest(Target target) {
-        String detail = "Its receiver has not sent its request yet: "
-                + receivers.details(target.to()).describe()
-                + ". The message is delivered when the task's send job succeeds";
-        return Outcome.requestNotSent(detail, target.route().awaited());
-    }
-
-    /** Returns the outcome for a suspended receiver. Delivery is atomic, so the other receivers wait too. */
-    private Undelivered suspended(Target target, List<Target> all) {
-        long active =
-                all.stream().filter(each -> !receivers.isSuspended(each.to())).count();
-        String who = Receivers.execution(target.to()) == null ? "A process definition" : "A receiver";
-        String others = active == 0 ? "" : " and holds up " + active + " active receiver" + (active == 1 ? "" : "s");
-        String detail = who + " is suspended" + others + ": "
-                + receivers.details(target.to()).describe() + ". Its activation wakes the message";
-        return Outcome.suspended(detail, target.route().awaited(), active > 0);
-    }
-
     /**
      * The result of a search for receivers, which changes nothing.
      *
@@ -198,59 +159,14 @@ final class ReceiverSearch {
      * @param rejection why the message can't be delivered now; null if it can
      */
     record Found(List<Target> targets, List<Route> unclaimed, @Nullable Undelivered rejection) {
+        static final Found NONE = new Found(List.of(), List.of(), null);
+
         Found(Undelivered rejection) {
             this(List.of(), List.of(), rejection);
         }
 
         List<EventSubscription> receivers() {
             return targets.stream().map(Target::to).toList();
-        }
-
-        /**
-         * Returns whether the search proves that the wait for which an operator entered the message is not among the
-         * receivers.
-         */
-        boolean lacks(EnteredFor wait) {
-            return rejection == null
-                    ? receivers().stream().noneMatch(wait::is)
-                    : rejection.reason() == Reason.NO_MATCH && !rejection.receiverPending();
-        }
-    }
-
-    /**
-     * Callbacks during the search for receivers, through which a delivery locks an instance early and narrows a
-     * repeated search.
-     */
-    private interface SearchListener {
-        SearchListener NONE = new SearchListener() {};
-
-        /** Returns the receiving instance that an earlier search for this message found, if it found exactly one. */
-        default @Nullable String onlyInstance() {
-            return null;
-        }
-
-        default void matched(List<EventSubscription> matches) {}
-
-        /** Returns those of the found event subscriptions that should receive a broadcast; by default, all of them. */
-        default List<EventSubscription> audience(EventInstance event, List<EventSubscription> found) {
-            return found;
-        }
-    }
-
-    private record Locking(InstanceLocks locks) implements SearchListener {
-        @Override
-        public @Nullable String onlyInstance() {
-            return locks.onlyInstance();
-        }
-
-        @Override
-        public void matched(List<EventSubscription> matches) {
-            locks.lockEarly(matches);
-        }
-
-        @Override
-        public List<EventSubscription> audience(EventInstance event, List<EventSubscription> found) {
-            return locks.audience().withoutNewcomers(event, found);
         }
     }
 }

@@ -25,17 +25,12 @@ final class SubscriptionCorrelation implements Correlation {
     private final UniqueStarts uniqueStarts;
     private final LateReplies lateReplies;
 
-    SubscriptionCorrelation(
-            Receivers receivers,
-            ReceiverSearch search,
-            TriggerChecks checks,
-            AppConsumers appConsumers,
-            EventDefinitions definitions) {
-        this.receivers = receivers;
+    SubscriptionCorrelation(ReceiverSearch search) {
+        this.receivers = search.receivers();
         this.search = search;
-        this.checks = checks;
-        this.appConsumers = appConsumers;
-        this.definitions = definitions;
+        this.checks = search.checks();
+        this.appConsumers = search.appConsumers();
+        this.definitions = search.definitions();
         this.uniqueStarts = new UniqueStarts(receivers);
         this.lateReplies = new LateReplies(receivers.engine(), receivers);
     }
@@ -55,13 +50,12 @@ final class SubscriptionCorrelation implements Correlation {
             long changes = definitions.changes();
             ReadResult withBody = pending.parsed().resultWithBody();
             locks.beginSearch(channel.id(), message);
-            found = ReceiverSearch.underLocks(
-                    locks, () -> search.findForDelivery(pending, withBody, locks), Found::receivers);
+            found = ReceiverSearch.underLocks(locks, () -> search.find(pending, withBody, locks), Found::receivers);
             if (changes != definitions.changes()) {
                 throw new LostRaceException("An event was deployed again while the message was read");
             }
         }
-        Outcome rejection = checks.beforeDelivery(pending, found);
+        Outcome rejection = checks.beforeTrigger(channel, found, pending.row(), pending.enteredFor());
         if (rejection != null) {
             return rejection;
         }
@@ -75,7 +69,7 @@ final class SubscriptionCorrelation implements Correlation {
      */
     private Found findWithCurrentDefinitions(PendingMessage message, InstanceLocks locks) {
         long changes = definitions.changes();
-        Found found = search.findForDelivery(message, message.parsed().result(), locks);
+        Found found = search.find(message, message.parsed().result(), locks);
         if (found.targets().isEmpty()) {
             definitions.refresh();
             // Called for its side effect: reloads the event definition, which may increment definitions.changes().
@@ -83,7 +77,7 @@ final class SubscriptionCorrelation implements Correlation {
         }
         return changes == definitions.changes()
                 ? found
-                : search.findForDelivery(message, message.parsed().result(), locks);
+                : search.find(message, message.parsed().result(), locks);
     }
 
     /**
@@ -123,7 +117,7 @@ final class SubscriptionCorrelation implements Correlation {
 
     @Override
     public @Nullable Reason reasonToWait(PendingMessage message) {
-        Found found = search.peek(message);
+        Found found = search.find(message, message.parsed().result(), null);
         Reason rejection = found.rejection() == null ? null : found.rejection().reason();
         if (rejection == Reason.AMBIGUOUS
                 || (rejection == null && found.unclaimed().isEmpty())) {

@@ -1,75 +1,154 @@
 package io.github.flowablepubsub.delivery.correlation;
 
-import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.correlation.Fanout.Target;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.delivery.correlation.ReceiverSearch.Found;
-import io.github.flowablepubsub.inbox.ErrorText;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.store.CopyRule;
 import io.github.flowablepubsub.store.InboxRow;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.RowChange;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.flowable.common.engine.impl.context.Context;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks between the search for a message's receivers and their trigger. They park a message whose delivery would
- * be wrong. They are no part of the search, because such a message must still be woken and take its turn. Use it only
+ * The checks that a message must pass before it triggers anything. Events, BPMN messages, look-ups, previews and an
+ * operator's delivery all use this list. Each method returns the first objection, or null if there is none. Use it only
  * inside an engine command.
  */
-final class TriggerChecks {
+@Internal
+public final class TriggerChecks {
 
-    /** Judges one receiver. It must run no SQL if the message finds its receiver waiting, and fits it. */
-    interface Check {
-        /**
-         * Returns why the receiver must not get the message; null if it may.
-         *
-         * @param row the message's inbox row; null in a preview
-         */
-        @Nullable
-        Undelivered of(Target target, ChannelConfig channel, @Nullable InboxRow row);
+    private enum Stage {
+        /** Under the lane's lock, before the search. Only for a row that an operator retries or delivers. */
+        REOPENED,
+        /** In every search for receivers. A message that fails here has no receiver yet, so newer ones may pass it. */
+        SEARCH,
+        /** Under the instances' locks. A message that fails here is still woken, and keeps its place in the lane. */
+        TRIGGER
     }
+
+    /** The operator's action that an attempt carries out: the first attempt after a retry, or "Deliver to this one". */
+    private enum Action {
+        NONE,
+        RETRY,
+        DELIVER
+    }
+
+    /**
+     * What a check judges.
+     *
+     * @param found has no targets before the search, after a search that was rejected, and for a look-up
+     * @param row null unless the stage is {@code TRIGGER}, and also in a preview and in an operator's delivery
+     * @param entered the wait for which an operator entered the message, if any
+     * @param reopened null unless the stage is {@code REOPENED}
+     */
+    record Subject(
+            RegisteredChannel channel,
+            Found found,
+            @Nullable InboxRow row,
+            @Nullable EnteredFor entered,
+            @Nullable InboxMessage reopened) {}
+
+    /** The rule must run no SQL for an ordinary message, which finds its receiver waiting. */
+    private record Check(Stage stage, Function<Subject, @Nullable Undelivered> rule, List<Action> overruledBy) {}
 
     private final List<Check> checks;
 
-    /** Takes the checks in the order in which they run. The first objection counts. */
-    TriggerChecks(Check... checks) {
-        this.checks = List.of(checks);
+    TriggerChecks(ChannelRegistry channels, Receivers receivers, ModelMismatches model) {
+        checks = List.of(
+                // Both actions overrule it, but only for a message that it has parked. CopyRule knows that.
+                new Check(Stage.REOPENED, subject -> copy(subject, channels), List.of()),
+                new Check(Stage.SEARCH, each((subject, to) -> notReady(subject, to, receivers)), List.of()),
+                new Check(Stage.TRIGGER, EnteredFor::waitIsGone, List.of(Action.DELIVER)),
+                // Before the model's checks, because a retry overrules it whatever the message was parked for.
+                new Check(Stage.TRIGGER, each(new Leftovers(receivers)::check), List.of(Action.RETRY, Action.DELIVER)),
+                new Check(Stage.TRIGGER, each(model::missingCorrelation), List.of(Action.DELIVER)),
+                new Check(Stage.TRIGGER, each(model::unknownField), List.of()));
     }
 
-    /** Returns why a message can't be delivered now to the receivers that were found; null if it can. */
+    /** A retry has opened the row, and an operator's delivery finds it parked. */
+    public @Nullable Undelivered beforeSearch(RegisteredChannel channel, InboxMessage reopened) {
+        Action action = reopened.state() == MessageState.PARKED ? Action.DELIVER : Action.RETRY;
+        return run(Stage.REOPENED, action, new Subject(channel, Found.NONE, null, null, reopened));
+    }
+
     @Nullable
-    Undelivered beforeDelivery(PendingMessage message, Found found) {
-        RegisteredChannel channel = message.parsed().channel();
-        String messageId = message.parsed().incoming().messageId();
-        EnteredFor wait = EnteredFor.namedBy(messageId);
-        if (wait != null && (found.lacks(wait) || wait.wasAnswered(channel, messageId))) {
-            return Outcome.undelivered(
-                    Reason.SUBSCRIPTION_GONE, ErrorText.ofDetails("It was entered for one wait, and answers no other"));
-        }
-        return rejection(found, channel.config(), message.row(), wait);
+    Undelivered inSearch(RegisteredChannel channel, Found found) {
+        return run(Stage.SEARCH, Action.NONE, new Subject(channel, found, null, null, null));
     }
 
-    /** Like {@link #beforeDelivery}, for a message that would arrive now. */
+    /** Also returns the search's own rejection. The row is null in a preview. */
     @Nullable
-    Undelivered inPreview(RegisteredChannel channel, Found found, @Nullable EnteredFor wait) {
-        return rejection(found, channel.config(), null, wait);
+    Undelivered beforeTrigger(
+            RegisteredChannel channel, Found found, @Nullable InboxRow row, @Nullable EnteredFor entered) {
+        Action action = row != null && row.isNewOrReopened() && row.hasError() ? Action.RETRY : Action.NONE;
+        Undelivered objection = run(Stage.TRIGGER, action, new Subject(channel, found, row, entered, null));
+        return objection == null ? found.rejection() : objection;
     }
 
-    private @Nullable Undelivered rejection(
-            Found found, ChannelConfig channel, @Nullable InboxRow row, @Nullable EnteredFor wait) {
-        for (Check check : checks) {
-            for (Target target : found.targets()) {
-                Undelivered objection = check.of(target, channel, row);
-                if (objection != null && !isOverruled(objection, target, wait)) {
-                    return objection;
-                }
-            }
+    @Nullable
+    Undelivered forChosenReceiver(RegisteredChannel channel, Target chosen) {
+        Subject subject = new Subject(channel, new Found(List.of(chosen), List.of(), null), null, null, null);
+        Undelivered objection = run(Stage.SEARCH, Action.DELIVER, subject);
+        return objection == null ? run(Stage.TRIGGER, Action.DELIVER, subject) : objection;
+    }
+
+    private @Nullable Undelivered run(Stage stage, Action action, Subject subject) {
+        return first(checks.stream()
+                .filter(check -> check.stage() == stage && !check.overruledBy().contains(action))
+                .map(check -> check.rule().apply(subject)));
+    }
+
+    private static Function<Subject, @Nullable Undelivered> each(
+            BiFunction<Subject, Target, @Nullable Undelivered> rule) {
+        return subject -> first(subject.found().targets().stream().map(target -> rule.apply(subject, target)));
+    }
+
+    private static @Nullable Undelivered first(Stream<@Nullable Undelivered> objections) {
+        return objections.filter(Objects::nonNull).findFirst().orElse(null);
+    }
+
+    private static @Nullable Undelivered copy(Subject subject, ChannelRegistry channels) {
+        InboxMessage message = Objects.requireNonNull(subject.reopened());
+        RowChange conflict = new CopyRule(
+                        InboxSession.of(Context.getCommandContext()),
+                        message,
+                        subject.channel().config().equivalentEvents(message.eventKey()))
+                .conflict(channels.predecessors(message.channel()));
+        return conflict == null
+                ? null
+                : Outcome.undelivered(Reason.DUPLICATE_CONFLICT, Objects.requireNonNull(conflict.error()));
+    }
+
+    /** Delivery is atomic, so the other receivers wait too. */
+    private static @Nullable Undelivered notReady(Subject subject, Target target, Receivers receivers) {
+        if (receivers.isSuspended(target.to())) {
+            long active = subject.found().targets().stream()
+                    .filter(each -> !receivers.isSuspended(each.to()))
+                    .count();
+            String who = Receivers.execution(target.to()) == null ? "A process definition" : "A receiver";
+            String others =
+                    active == 0 ? "" : " and holds up " + active + " active receiver" + (active == 1 ? "" : "s");
+            String detail = who + " is suspended" + others + ": "
+                    + receivers.details(target.to()).describe() + ". Its activation wakes the message";
+            return Outcome.suspended(detail, target.route().awaited(), active > 0);
+        } else if (receivers.hasUnsentRequest(target.to())) {
+            String detail = "Its receiver has not sent its request yet: "
+                    + receivers.details(target.to()).describe()
+                    + ". The message is delivered when the task's send job succeeds";
+            return Outcome.requestNotSent(detail, target.route().awaited());
         }
-        return found.rejection(); // a rejected search has no targets
-    }
-
-    /** An operator who enters a message for a wait has decided whose message it is. */
-    private static boolean isOverruled(Undelivered objection, Target target, @Nullable EnteredFor wait) {
-        return objection.reason() == Reason.MISSING_CORRELATION && wait != null && wait.is(target.to());
+        return null;
     }
 }

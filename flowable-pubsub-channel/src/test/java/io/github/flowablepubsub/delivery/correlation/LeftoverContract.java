@@ -107,6 +107,18 @@ abstract class LeftoverContract {
     }
 
     @Test
+    void anOperatorsChoiceOfTheReceiverBooksALeftover() {
+        deployPlan("{}");
+        String first = paidPlan();
+        // An equal body would be refused as a copy.
+        Row second = lab.inbox.messageInState(lab.publish(name, body("paid").replace("}", ", \"n\": 2}")), "WAITING");
+        String next = lab.startOrder(name, name);
+
+        assertThat(operator.deliver(seen(leftover(second)), next, "anna")).isInstanceOf(RepairResult.Done.class);
+        assertThat(booked).containsExactly(first, next);
+    }
+
+    @Test
     void afterADiscardTheNewInstanceBooksItsOwnPaymentOnce() {
         deployPlan("{}");
         String first = paidPlan();

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** Like {@link MisfitTest}, for cases. Each test has one name for its event and its case. */
+/** Like {@link ModelMismatchTest}, for cases. Each test has one name for its event and its case. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @EnabledIf("io.github.flowablepubsub.delivery.correlation.CaseTest#isThere")
-class CaseMisfitTest {
+class CaseModelMismatchTest {
 
     private CaseLab lab;
     private PubSubInboxService inbox;
@@ -61,7 +61,8 @@ class CaseMisfitTest {
                 .replace("<flowable:eventType>opened", "<flowable:eventType>other")
                 .replace(
                         "<casePlanModel",
-                        MisfitTest.receives("opened", MisfitTest.reads("text") + reference()) + "<casePlanModel"));
+                        ModelMismatchTest.receives("opened", ModelMismatchTest.reads("text") + reference())
+                                + "<casePlanModel"));
 
         Row row = publish("opened", "A");
         assertThat(row.reason()).isEqualTo("UNKNOWN_FIELD");

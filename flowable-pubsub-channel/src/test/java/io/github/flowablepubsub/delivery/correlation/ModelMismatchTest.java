@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * for its channel, event and process.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class MisfitTest {
+class ModelMismatchTest {
 
     private static final String BY_ORDER = "<flowable:eventCorrelationParameter name='orderId' value='${orderId}'/>";
     private static final String BOOK = Models.service("book", "book");
@@ -233,7 +233,7 @@ class MisfitTest {
     }
 
     @Test
-    void withAfterCorrelationAMisfitIsNackedUntilTheFix() {
+    void withAfterCorrelationAMessageForAnUnknownFieldIsNackedUntilTheFix() {
         deploy("direct", "{'ack': 'afterCorrelation'}", BY_ORDER + reads("total"));
         start("direct", "A");
         String payment = pay("direct", "A", "total");
@@ -283,6 +283,19 @@ class MisfitTest {
         assertThat(deliver(own, order)).isInstanceOf(RepairResult.Done.class);
 
         assertThat(booked).hasSize(11).doesNotHaveDuplicates().contains("A 30").allMatch(each -> each.endsWith(" 30"));
+    }
+
+    @Test
+    void anOperatorsChoiceOverrulesAMissingCorrelation_butARetryDoesNot() {
+        deploy("overruled", "{}", reads("amount"));
+        String order = start("overruled", "A");
+        Row row = parked("MISSING_CORRELATION", pay("overruled", "A", "amount"));
+
+        parked("MISSING_CORRELATION", retry(row));
+        assertThat(booked).isEmpty();
+
+        assertThat(deliver(row, order)).isInstanceOf(RepairResult.Done.class);
+        assertThat(booked).containsExactly("A 30");
     }
 
     @Test

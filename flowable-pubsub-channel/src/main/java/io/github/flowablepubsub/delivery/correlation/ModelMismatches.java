@@ -5,6 +5,7 @@ import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
 import io.github.flowablepubsub.channel.pipeline.EventDefinitions;
 import io.github.flowablepubsub.delivery.correlation.Fanout.Target;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
+import io.github.flowablepubsub.delivery.correlation.TriggerChecks.Subject;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.model.Receiver;
@@ -21,15 +22,15 @@ import org.jspecify.annotations.Nullable;
  * of the same names foresee, unless the finding is ignored. The model check alone can't prevent these deliveries: running
  * instances keep their old model, and get the latest event.
  */
-record Misfits(Receivers receivers, EventDefinitions definitions, Ignored ignored) {
+record ModelMismatches(Receivers receivers, EventDefinitions definitions, Ignored ignored) {
 
     /** Objects to a wait that matches every order's message. */
     @Nullable
-    Undelivered missingCorrelation(Target target, ChannelConfig channel, @Nullable InboxRow row) {
+    Undelivered missingCorrelation(Subject subject, Target target) {
         EventSubscription to = target.to();
         if (!(target.route() instanceof RegistryRoute route)
                 || Receivers.execution(to) == null
-                || channel.policy(route.event.getEventKey()).cardinality() == Cardinality.ALL) {
+                || subject.channel().config().policy(route.event.getEventKey()).cardinality() == Cardinality.ALL) {
             return null;
         }
         Receiver element = receivers.receiver(to);
@@ -45,7 +46,10 @@ record Misfits(Receivers receivers, EventDefinitions definitions, Ignored ignore
         if (unused.isEmpty() || isIgnored(Reason.MISSING_CORRELATION, to, element.id())) {
             return null;
         }
-        requireLatestEvent(route, row);
+        requireLatestEvent(route, subject.row());
+        if (subject.entered() != null && subject.entered().is(to)) {
+            return null; // an operator who enters a message for a wait has decided whose message it is
+        }
         return Outcome.undelivered(
                 Reason.MISSING_CORRELATION,
                 ErrorText.of("A receiver waits for event " + route.event.getEventKey()
@@ -56,9 +60,10 @@ record Misfits(Receivers receivers, EventDefinitions definitions, Ignored ignore
 
     /** Objects to a receiver that would read null for a field that the event does not define. */
     @Nullable
-    Undelivered unknownField(Target target, ChannelConfig channel, @Nullable InboxRow row) {
+    Undelivered unknownField(Subject subject, Target target) {
         EventSubscription to = target.to();
-        if (!(target.route() instanceof RegistryRoute route) || mayAddFields(channel)) {
+        if (!(target.route() instanceof RegistryRoute route)
+                || mayAddFields(subject.channel().config())) {
             return null;
         }
         EventModel event = route.model;
@@ -74,7 +79,7 @@ record Misfits(Receivers receivers, EventDefinitions definitions, Ignored ignore
         if (unknown.isEmpty() || isIgnored(Reason.UNKNOWN_FIELD, to, element.id())) {
             return null;
         }
-        requireLatestEvent(route, row);
+        requireLatestEvent(route, subject.row());
         return Outcome.undelivered(
                 Reason.UNKNOWN_FIELD,
                 ErrorText.of("Element " + element.id() + " of " + (Receivers.isCase(to) ? "case " : "process ")
