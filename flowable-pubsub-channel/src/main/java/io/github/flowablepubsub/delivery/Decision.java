@@ -7,6 +7,7 @@ import io.github.flowablepubsub.channel.ChannelPolicy.OnNoMatch;
 import io.github.flowablepubsub.channel.ChannelPolicy.RetryPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
 import io.github.flowablepubsub.delivery.correlation.Outcome;
+import io.github.flowablepubsub.delivery.correlation.Outcome.Detail;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.FilterVerdict;
@@ -75,7 +76,7 @@ public final class Decision {
             case UNIQUE_INSTANCE_EXISTS -> RowChange.done(reason);
             case FILTERED -> RowChange.discarded(reason, FilterVerdict.error(null)); // dropped by an application bean
             case NO_MATCH, NO_EVENT_DEFINITION ->
-                outcome.receiverPending()
+                outcome.detail() == Detail.RECEIVER_PENDING
                         ? waitForReceiver(outcome, facts, policy)
                         : waitOrExpire(outcome, reason, facts, policy);
             case SUSPENDED -> waitForReceiver(outcome, facts, policy);
@@ -87,7 +88,7 @@ public final class Decision {
                     UNKNOWN_FIELD,
                     MISSING_CORRELATION -> RowChange.parked(reason, outcome.error());
             case PROCESS_FAILED ->
-                outcome.permanent()
+                outcome.detail() == Detail.PERMANENT
                         ? RowChange.parked(
                                 reason, outcome.error().withPrefix("Not retried, because the failure is permanent: "))
                         : processFailed(facts, policy.retry(), outcome.error());
@@ -105,7 +106,7 @@ public final class Decision {
     private static RowChange waitOrExpire(Undelivered outcome, Reason reason, Facts facts, ChannelPolicy policy) {
         OffsetDateTime expires = facts.expiresAt();
         MatchKeys awaited = outcome.awaited();
-        if ((awaited == null && !outcome.polled()) || !expires.isAfter(facts.now())) {
+        if ((awaited == null && outcome.detail() != Detail.POLLED) || !expires.isAfter(facts.now())) {
             return expired(outcome, reason, facts, policy);
         }
         OffsetDateTime next = expires;
@@ -153,7 +154,7 @@ public final class Decision {
     private static RowChange waitForReceiver(Undelivered outcome, Facts facts, ChannelPolicy policy) {
         OffsetDateTime next = nextPoll(facts);
         RowChange change = RowChange.waiting(outcome.reason(), next, null, outcome.error());
-        Duration alarmAfter = outcome.holdsUpOthers() ? Duration.ZERO : alarmAfter(policy);
+        Duration alarmAfter = outcome.detail() == Detail.HOLDS_UP_OTHERS ? Duration.ZERO : alarmAfter(policy);
         return withAlert(change, next, facts, alarmAfter).awaiting(outcome.awaited());
     }
 

@@ -9,6 +9,7 @@ import io.github.flowablepubsub.channel.pipeline.ReadResult.UnknownEvent;
 import io.github.flowablepubsub.delivery.correlation.InstanceBusyException;
 import io.github.flowablepubsub.delivery.correlation.LostRaceException;
 import io.github.flowablepubsub.delivery.correlation.Outcome;
+import io.github.flowablepubsub.delivery.correlation.Outcome.Detail;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ErrorText;
@@ -271,7 +272,7 @@ public final class DirectDelivery {
         Outcome outcome = attempt.correlate(session, order, unknownEventOf(message));
         if (outcome instanceof Outcome.NotNext) {
             throw new RejectedException(Rejected.heldBack("an older message of its key goes first"));
-        } else if (outcome instanceof Undelivered undelivered && undelivered.receiverPending()) {
+        } else if (outcome instanceof Undelivered undelivered && undelivered.detail() == Detail.RECEIVER_PENDING) {
             throw new RejectedException(Rejected.heldBack(undelivered.error().summary()));
         }
         RowChange change = claimed.decide(session, outcome);

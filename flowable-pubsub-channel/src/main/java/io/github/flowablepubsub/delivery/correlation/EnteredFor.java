@@ -3,6 +3,7 @@ package io.github.flowablepubsub.delivery.correlation;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.delivery.correlation.Outcome.Detail;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.delivery.correlation.TriggerChecks.Subject;
 import io.github.flowablepubsub.inbox.ErrorText;
@@ -97,7 +98,7 @@ public record EnteredFor(String hash, @Nullable Long seenUntil) {
         Undelivered rejection = subject.found().rejection();
         boolean missing = rejection == null
                 ? subject.found().receivers().stream().noneMatch(wait::is)
-                : rejection.reason() == Reason.NO_MATCH && !rejection.receiverPending();
+                : rejection.reason() == Reason.NO_MATCH && rejection.detail() != Detail.RECEIVER_PENDING;
         return missing || wait.wasAnswered(subject.channel(), row.messageId())
                 ? Outcome.undelivered(
                         Reason.SUBSCRIPTION_GONE,

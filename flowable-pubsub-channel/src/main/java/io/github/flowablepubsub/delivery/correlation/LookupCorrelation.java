@@ -8,12 +8,14 @@ import io.github.flowablepubsub.channel.pipeline.EventDefinitions;
 import io.github.flowablepubsub.channel.pipeline.ParsedMessage;
 import io.github.flowablepubsub.channel.pipeline.ReadResult;
 import io.github.flowablepubsub.delivery.correlation.Correlation.Trigger;
+import io.github.flowablepubsub.delivery.correlation.Outcome.Detail;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.delivery.correlation.ReceiverSearch.Found;
 import io.github.flowablepubsub.guard.LookupCalls;
 import io.github.flowablepubsub.guard.LookupMistakeException;
 import io.github.flowablepubsub.guard.PendingContinuations;
 import io.github.flowablepubsub.guard.Tokens;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.FailureText;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.Triggered;
@@ -171,7 +173,8 @@ final class LookupCorrelation implements Correlation {
     }
 
     private static Undelivered early(RegisteredChannel channel, ReadResult.Events read, Answer answer) {
-        Undelivered early = Outcome.polled("The look-up " + name(channel) + " found no receiver");
+        ErrorText error = ErrorText.of("The look-up " + name(channel) + " found no receiver");
+        Undelivered early = new Undelivered(Reason.NO_MATCH, error, null, Detail.POLLED);
         String hint = answer.pendingAt() == null
                 ? read.hint()
                 : "The asynchronous job at activity " + Texts.printable(answer.pendingAt()) + " must finish first";

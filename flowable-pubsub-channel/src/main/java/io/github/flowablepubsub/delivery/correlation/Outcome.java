@@ -26,26 +26,26 @@ public sealed interface Outcome {
      * @param error the cause, for an operator
      * @param awaited identifies the event subscriptions whose creation wakes the waiting message; null if no receiver
      *     was searched for, or the message need not wait
-     * @param receiverPending whether the receiver exists but is not ready, in which case the message does not expire
-     * @param holdsUpOthers whether a suspended receiver also blocks delivery to active receivers, which raises an alert
-     *     at once
-     * @param permanent whether the process has failed in a way that no retry can fix
-     * @param polled whether the message must be offered again with backoff, because no event subscription can wake it
      */
-    record Undelivered(
-            Reason reason,
-            ErrorText error,
-            @Nullable MatchKeys awaited,
-            boolean receiverPending,
-            boolean holdsUpOthers,
-            boolean permanent,
-            boolean polled)
-            implements Outcome {
+    record Undelivered(Reason reason, ErrorText error, @Nullable MatchKeys awaited, Detail detail) implements Outcome {
 
         Undelivered withHint(String hint) {
             ErrorText text = reason == Reason.UNREADABLE ? error.withDetails(hint) : error.withSuffix(". " + hint);
-            return new Undelivered(reason, text, awaited, receiverPending, holdsUpOthers, permanent, polled);
+            return new Undelivered(reason, text, awaited, detail);
         }
+    }
+
+    /** Tells apart outcomes that have the same reason. */
+    enum Detail {
+        NONE,
+        /** The receiver exists but is not ready, so the message does not expire. */
+        RECEIVER_PENDING,
+        /** A suspended receiver also blocks delivery to active receivers, which raises an alert at once. */
+        HOLDS_UP_OTHERS,
+        /** The process has failed in a way that no retry can fix. */
+        PERMANENT,
+        /** The message must be offered again with backoff, because no event subscription can wake it. */
+        POLLED
     }
 
     /**
@@ -56,59 +56,11 @@ public sealed interface Outcome {
     }
 
     static Undelivered undelivered(Reason reason, ErrorText error, @Nullable MatchKeys awaited) {
-        return new Undelivered(
-                reason,
-                error,
-                awaited,
-                /* receiverPending= */ false,
-                /* holdsUpOthers= */ false,
-                /* permanent= */ false,
-                /* polled= */ false);
-    }
-
-    static Undelivered requestNotSent(String summary, MatchKeys awaited) {
-        return new Undelivered(
-                Reason.NO_MATCH,
-                ErrorText.of(summary),
-                awaited,
-                /* receiverPending= */ true,
-                /* holdsUpOthers= */ false,
-                /* permanent= */ false,
-                /* polled= */ false);
-    }
-
-    static Undelivered suspended(String summary, MatchKeys awaited, boolean holdsUpOthers) {
-        return new Undelivered(
-                Reason.SUSPENDED,
-                ErrorText.of(summary),
-                awaited,
-                /* receiverPending= */ false,
-                holdsUpOthers,
-                /* permanent= */ false,
-                /* polled= */ false);
-    }
-
-    /** Returns the outcome of a message for which the application's look-up has found no receiver. */
-    static Undelivered polled(String summary) {
-        return new Undelivered(
-                Reason.NO_MATCH,
-                ErrorText.of(summary),
-                /* awaited= */ null,
-                /* receiverPending= */ false,
-                /* holdsUpOthers= */ false,
-                /* permanent= */ false,
-                /* polled= */ true);
+        return new Undelivered(reason, error, awaited, Detail.NONE);
     }
 
     static Undelivered failedPermanently(ErrorText error) {
-        return new Undelivered(
-                Reason.PROCESS_FAILED,
-                error,
-                /* awaited= */ null,
-                /* receiverPending= */ false,
-                /* holdsUpOthers= */ false,
-                /* permanent= */ true,
-                /* polled= */ false);
+        return new Undelivered(Reason.PROCESS_FAILED, error, null, Detail.PERMANENT);
     }
 
     /**

@@ -4,8 +4,10 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.correlation.Fanout.Target;
+import io.github.flowablepubsub.delivery.correlation.Outcome.Detail;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.delivery.correlation.ReceiverSearch.Found;
+import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
@@ -140,14 +142,17 @@ public final class TriggerChecks {
             String who = Receivers.execution(target.to()) == null ? "A process definition" : "A receiver";
             String others =
                     active == 0 ? "" : " and holds up " + active + " active receiver" + (active == 1 ? "" : "s");
-            String detail = who + " is suspended" + others + ": "
+            String text = who + " is suspended" + others + ": "
                     + receivers.details(target.to()).describe() + ". Its activation wakes the message";
-            return Outcome.suspended(detail, target.route().awaited(), active > 0);
+            Detail detail = active > 0 ? Detail.HOLDS_UP_OTHERS : Detail.NONE;
+            return new Undelivered(
+                    Reason.SUSPENDED, ErrorText.of(text), target.route().awaited(), detail);
         } else if (receivers.hasUnsentRequest(target.to())) {
-            String detail = "Its receiver has not sent its request yet: "
+            String text = "Its receiver has not sent its request yet: "
                     + receivers.details(target.to()).describe()
                     + ". The message is delivered when the task's send job succeeds";
-            return Outcome.requestNotSent(detail, target.route().awaited());
+            return new Undelivered(
+                    Reason.NO_MATCH, ErrorText.of(text), target.route().awaited(), Detail.RECEIVER_PENDING);
         }
         return null;
     }
