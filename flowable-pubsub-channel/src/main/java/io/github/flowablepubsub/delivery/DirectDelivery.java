@@ -52,7 +52,7 @@ public final class DirectDelivery {
         this.capacity = capacity;
         this.probe = probe;
         this.instanceWaits =
-                InstanceWaits.listeningTo(context.correlator().turns(), Waiter::channel, Waiter::retryAfter);
+                InstanceWaits.listeningTo(context.correlator().localLocks(), Waiter::channel, Waiter::retryAfter);
     }
 
     /** An unacked message that waits while another message is being delivered to its process instance. */

@@ -5,7 +5,7 @@ import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.delivery.correlation.InstanceBusyException;
-import io.github.flowablepubsub.delivery.correlation.InstanceTurns;
+import io.github.flowablepubsub.delivery.correlation.LocalInstanceLocks;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.support.Backoff;
 import java.time.Duration;
@@ -30,7 +30,7 @@ public final class InstanceWaits<T> {
     /** The backoff for polling an instance that another node has locked. */
     private static final Backoff POLL = Backoff.doubling(Duration.ofMillis(250), Duration.ofSeconds(4));
 
-    private final InstanceTurns turns;
+    private final LocalInstanceLocks localLocks;
     private final Function<T, ChannelId> channelOf;
     private final BiConsumer<T, Duration> retry;
 
@@ -42,21 +42,22 @@ public final class InstanceWaits<T> {
     /** For each instance that another node has locked, how long this node has been polling it without success. */
     private final Map<String, Stopwatch> pollingSince = new HashMap<>();
 
-    private InstanceWaits(InstanceTurns turns, Function<T, ChannelId> channelOf, BiConsumer<T, Duration> retry) {
-        this.turns = turns;
+    private InstanceWaits(
+            LocalInstanceLocks localLocks, Function<T, ChannelId> channelOf, BiConsumer<T, Duration> retry) {
+        this.localLocks = localLocks;
         this.channelOf = channelOf;
         this.retry = retry;
     }
 
     /**
-     * Creates the queues, and registers them with {@code turns} for the lifetime of the node.
+     * Creates the queues, and registers them with {@code localLocks} for the lifetime of the node.
      *
      * @param retry retries a waiting delivery after a delay, which may be zero; must not block
      */
     public static <T> InstanceWaits<T> listeningTo(
-            InstanceTurns turns, Function<T, ChannelId> channelOf, BiConsumer<T, Duration> retry) {
-        InstanceWaits<T> waits = new InstanceWaits<>(turns, channelOf, retry);
-        turns.addListener(waits::retryFirst);
+            LocalInstanceLocks localLocks, Function<T, ChannelId> channelOf, BiConsumer<T, Duration> retry) {
+        InstanceWaits<T> waits = new InstanceWaits<>(localLocks, channelOf, retry);
+        localLocks.addListener(waits::retryFirst);
         return waits;
     }
 
@@ -84,7 +85,7 @@ public final class InstanceWaits<T> {
     }
 
     private void retryFirstIfFree(String instance, boolean onOtherNode) {
-        if (!turns.isTaken(instance)) {
+        if (!localLocks.isTaken(instance)) {
             retryFirst(instance, onOtherNode);
         }
     }

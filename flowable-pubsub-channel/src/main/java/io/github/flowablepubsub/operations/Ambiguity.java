@@ -1,7 +1,7 @@
 package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.delivery.correlation.RivalMessages;
+import io.github.flowablepubsub.delivery.correlation.SameKeyMessages;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
@@ -69,7 +69,7 @@ record Ambiguity(InboxTransactions transactions, ChannelRegistry channels, Messa
     private boolean wasOvertaken(InboxSession session, InboxMessage message) {
         return channels.find(message.channel())
                 .map(channel -> channel.config().equivalentEvents(message.eventKey()))
-                .map(events -> RivalMessages.of(session, events, message.correlationKey(), message.tenantId()))
+                .map(events -> new SameKeyMessages(session, events, message.correlationKey(), message.tenantId()))
                 .filter(rivals -> rivals.lastDelivery() > Micros.of(message.receivedAt()))
                 .isPresent();
     }

@@ -192,7 +192,7 @@ class BatchFairnessTest {
         // Release a blocked service task whenever a relay thread waits for the parent instance's lock, so that the
         // thread does not time out.
         Lab.eventually("the unrelated order", () -> {
-            if (Attempts.threadsIn("InstanceTurns.awaitChange") > 0) {
+            if (Attempts.threadsIn("LocalInstanceLocks.awaitChange") > 0) {
                 hanging.release();
             }
             return steps.contains("unrelated");
@@ -221,13 +221,13 @@ class BatchFairnessTest {
                     "it to step aside",
                     () -> attempts.steppedAside.containsAll(old) && Attempts.threadsIn("InboxDelivery.deliver") == 1);
             publish("capped", List.of("watched-3"), "hang");
-            Lab.eventually("the next to wait", () -> Attempts.threadsIn("InstanceTurns.awaitChange") == 1);
+            Lab.eventually("the next to wait", () -> Attempts.threadsIn("LocalInstanceLocks.awaitChange") == 1);
 
             hanging.release();
 
             Lab.eventually(
                     "the old one to queue behind the next",
-                    () -> steps.size() == 2 && Attempts.threadsIn("InstanceTurns.awaitChange") == 1);
+                    () -> steps.size() == 2 && Attempts.threadsIn("LocalInstanceLocks.awaitChange") == 1);
             publish("capped", List.of("watched-4"), "later");
             hanging.release();
             awaitAllDelivered();

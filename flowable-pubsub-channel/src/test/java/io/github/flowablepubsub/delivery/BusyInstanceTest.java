@@ -228,7 +228,7 @@ class BusyInstanceTest {
 
     /** Counts the threads that are waiting for a busy instance. */
     private static long waitingThreads() {
-        return Attempts.threadsIn("InstanceTurns.awaitChange");
+        return Attempts.threadsIn("LocalInstanceLocks.awaitChange");
     }
 
     private static void awaitWaitingThreads(int count) {

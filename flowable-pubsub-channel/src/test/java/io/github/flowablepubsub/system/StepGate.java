@@ -21,7 +21,7 @@ final class StepGate implements JavaDelegate {
      * fires.
      */
     private static final List<String> RESTING_IN =
-            List.of("LaneQueue.take", "InstanceTurns.awaitChange", "NodeCapacity.acquireConnection");
+            List.of("LaneQueue.take", "LocalInstanceLocks.awaitChange", "NodeCapacity.acquireConnection");
 
     private record Running(String key, Thread thread, CountDownLatch end) {}
 

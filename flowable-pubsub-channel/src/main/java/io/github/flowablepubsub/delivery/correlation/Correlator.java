@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public class Correlator {
 
-    private final InstanceTurns turns = new InstanceTurns();
+    private final LocalInstanceLocks localLocks = new LocalInstanceLocks();
     private final Receivers receivers;
     private final AppConsumers appConsumers;
     private final Correlation bySubscriptions;
@@ -91,13 +91,13 @@ public class Correlator {
         return manualDelivery;
     }
 
-    public InstanceTurns turns() {
-        return turns;
+    public LocalInstanceLocks localLocks() {
+        return localLocks;
     }
 
     /** Creates the object through which one delivery locks its process instances. Nothing is locked yet. */
     public InstanceLocks newDeliveryLocks() {
-        return new InstanceLocks(turns, receivers, /* forOperator= */ false);
+        return new InstanceLocks(localLocks, receivers, /* forOperator= */ false);
     }
 
     /**
@@ -105,7 +105,7 @@ public class Correlator {
      * instance, because the action is not retried later.
      */
     public InstanceLocks newOperatorLocks() {
-        return new InstanceLocks(turns, receivers, /* forOperator= */ true);
+        return new InstanceLocks(localLocks, receivers, /* forOperator= */ true);
     }
 
     /**

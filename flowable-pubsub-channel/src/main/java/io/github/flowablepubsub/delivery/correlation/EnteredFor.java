@@ -111,7 +111,7 @@ public record EnteredFor(String hash, @Nullable Long seenUntil) {
         InboxSession session = InboxSession.of(Context.getCommandContext());
         return seenUntil != null
                 && session.instances().messagesWithId(List.of(channel.id()), messageId).stream()
-                        .map(row -> RivalMessages.of(
+                        .map(row -> new SameKeyMessages(
                                 session,
                                 channel.config().equivalentEvents(row.eventKey()),
                                 row.correlationKey(),

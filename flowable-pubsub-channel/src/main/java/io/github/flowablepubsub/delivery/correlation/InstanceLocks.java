@@ -45,7 +45,7 @@ public final class InstanceLocks implements AutoCloseable {
 
     private static final Duration LATE_POLL = Duration.ofMillis(25);
 
-    private final InstanceTurns turns;
+    private final LocalInstanceLocks localLocks;
     private final Callers callers;
     private final Audience audience;
     private final boolean forOperator;
@@ -82,8 +82,8 @@ public final class InstanceLocks implements AutoCloseable {
     /** The largest number of instances that the delivery has tried to lock at once. Other threads read it. */
     private volatile int largestRequest;
 
-    InstanceLocks(InstanceTurns turns, Receivers receivers, boolean forOperator) {
-        this.turns = turns;
+    InstanceLocks(LocalInstanceLocks localLocks, Receivers receivers, boolean forOperator) {
+        this.localLocks = localLocks;
         this.callers = new Callers(receivers);
         this.audience = new Audience(callers);
         this.forOperator = forOperator;
@@ -194,9 +194,9 @@ public final class InstanceLocks implements AutoCloseable {
             return;
         }
         long end = System.nanoTime() + LATE_WAIT.toNanos();
-        turns.join(this, List.of(root));
+        localLocks.join(this, List.of(root));
         try {
-            turns.awaitTurn(this, List.of(root), LATE_WAIT);
+            localLocks.awaitLocks(this, List.of(root), LATE_WAIT);
         } catch (InstanceBusyException busyOnThisNode) {
             return;
         }
@@ -224,7 +224,7 @@ public final class InstanceLocks implements AutoCloseable {
         List<String> slow = new ArrayList<>();
         List<String> others = new ArrayList<>();
         for (String instance : instances) {
-            (turns.isSlow(instance) ? slow : others).add(instance);
+            (localLocks.isSlow(instance) ? slow : others).add(instance);
         }
         // Try the instances whose lock recently timed out first, so that a hanging process step does not make this
         // delivery hold the other instances' locks.
@@ -243,7 +243,7 @@ public final class InstanceLocks implements AutoCloseable {
         }
         // Wait for the locks. Otherwise a message for several instances might never find all of them free, and later
         // messages would overtake it in the free instances.
-        return turns.hasTimedOut(messageId) ? LockTimeout.LONG : LockTimeout.SHORT;
+        return localLocks.hasTimedOut(messageId) ? LockTimeout.LONG : LockTimeout.SHORT;
     }
 
     /**
@@ -262,17 +262,17 @@ public final class InstanceLocks implements AutoCloseable {
 
     private void lock(List<String> instances, LockTimeout atMost) {
         locked.addAll(instances);
-        Set<InstanceLocks> ahead = turns.join(this, instances);
+        Set<InstanceLocks> ahead = localLocks.join(this, instances);
         LockTimeout timeout = ahead.stream().anyMatch(this::yieldsTo) ? LockTimeout.NONE : atMost;
         long end = System.nanoTime() + timeout.duration().toNanos();
         try {
-            turns.awaitTurn(this, instances, timeout.duration());
+            localLocks.awaitLocks(this, instances, timeout.duration());
             for (String instance : instances) {
                 lockInDatabase(instance, end - System.nanoTime() > 0 ? timeout : LockTimeout.NONE);
             }
         } catch (InstanceBusyException e) {
             if (timeout != LockTimeout.NONE) {
-                turns.recordTimeout(messageId, e.instance());
+                localLocks.recordTimeout(messageId, e.instance());
             }
             throw e;
         }
@@ -286,7 +286,7 @@ public final class InstanceLocks implements AutoCloseable {
             lockedOnOtherNode = InstanceLockMapper.isLockedElsewhere(e);
             throw lockedOnOtherNode ? new InstanceBusyException(instance, /* onOtherNode= */ true) : e;
         }
-        turns.locked(instance);
+        localLocks.locked(instance);
     }
 
     private static Collection<Map<String, CachedEntity>> cachedEntities() {
@@ -298,7 +298,7 @@ public final class InstanceLocks implements AutoCloseable {
         locked.addAll(requestedLate);
         requestedLate.clear();
         if (!locked.isEmpty()) {
-            turns.leave(this, locked, lockedOnOtherNode);
+            localLocks.leave(this, locked, lockedOnOtherNode);
             locked.clear();
         }
     }

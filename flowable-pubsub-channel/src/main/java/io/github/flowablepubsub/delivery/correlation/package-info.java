@@ -2,7 +2,7 @@
  * Correlates a stored message with process and case instances: finds the matching event subscriptions, selects the
  * receivers and triggers them. Also reports newly committed event subscriptions, which wake waiting messages.
  *
- * <p>{@code InstanceTurns} lets one delivery of the node compete for an instance, and {@code InstanceLocks} takes the
+ * <p>{@code LocalInstanceLocks} lets one delivery of the node compete for an instance, and {@code InstanceLocks} takes the
  * lock in the database. A loser rolls back before any step has run. {@code Fanout} triggers more than 20 receivers in
  * batches, each a {@code NestedCommand}. For operators, {@code ReceiverQueries} answers previews and diagnoses without
  * a lock, and {@code ManualDelivery} triggers the chosen receiver.

@@ -99,13 +99,14 @@ public final class Relay {
         this.queue = lanes;
         this.memoryWaits =
                 new MemoryWaits(capacity.delivering(), lane -> lanes.offer(lane, ReadyLanes.Priority.GRANTED));
-        this.instanceWaits = InstanceWaits.listeningTo(context.correlator().turns(), Lane::channel, (lane, delay) -> {
-            if (delay.isZero()) {
-                lanes.offer(lane, ReadyLanes.Priority.RESUMED);
-            } else {
-                lanes.offerAfter(lane, delay, ReadyLanes.Priority.RESUMED);
-            }
-        });
+        this.instanceWaits =
+                InstanceWaits.listeningTo(context.correlator().localLocks(), Lane::channel, (lane, delay) -> {
+                    if (delay.isZero()) {
+                        lanes.offer(lane, ReadyLanes.Priority.RESUMED);
+                    } else {
+                        lanes.offerAfter(lane, delay, ReadyLanes.Priority.RESUMED);
+                    }
+                });
         this.delivery = new InboxDelivery(context, rekeying, memoryWaits, instanceWaits, lanes::offer);
         Predicate<Lane> waitsForMemory = memoryWaits::contains;
         this.sweep = new Sweep(context.transactions(), lanes, waitsForMemory.or(instanceWaits::contains));

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * Thread safe.
  */
 @Internal
-public final class InstanceTurns {
+public final class LocalInstanceLocks {
 
     /** How long an instance or message is remembered after a lock request for it has timed out. */
     private static final Duration TIMEOUT_RETENTION = Duration.ofMinutes(1);
@@ -33,7 +33,7 @@ public final class InstanceTurns {
          *
          * @param onOtherNode whether the delivery found that another node holds the database lock
          */
-        void turnEnded(String instance, boolean onOtherNode);
+        void released(String instance, boolean onOtherNode);
     }
 
     /** The deliveries that have requested each instance's lock, in order. The first one holds the lock. */
@@ -84,10 +84,10 @@ public final class InstanceTurns {
      *
      * @throws InstanceBusyException if a lock is not granted in time, or another request for that lock has timed out
      */
-    synchronized void awaitTurn(InstanceLocks delivery, List<String> instances, Duration timeout) {
+    synchronized void awaitLocks(InstanceLocks delivery, List<String> instances, Duration timeout) {
         long end = System.nanoTime() + timeout.toNanos();
         for (String instance : instances) {
-            while (!hasTurn(delivery, instance)) {
+            while (!holdsLock(delivery, instance)) {
                 if (isSlow(instance) || !awaitChange(end)) {
                     throw new InstanceBusyException(instance, /* onOtherNode= */ false);
                 }
@@ -95,7 +95,7 @@ public final class InstanceTurns {
         }
     }
 
-    private boolean hasTurn(InstanceLocks delivery, String instance) {
+    private boolean holdsLock(InstanceLocks delivery, String instance) {
         return delivery.equals(Iterables.getFirst(queues.get(instance), null));
     }
 
@@ -115,14 +115,14 @@ public final class InstanceTurns {
         List<String> ended = new ArrayList<>();
         synchronized (this) {
             for (String instance : instances) {
-                if (hasTurn(delivery, instance)) {
+                if (holdsLock(delivery, instance)) {
                     ended.add(instance);
                 }
                 queues.remove(instance, delivery);
             }
             notifyAll();
         }
-        listeners.forEach(listener -> ended.forEach(instance -> listener.turnEnded(instance, onOtherNode)));
+        listeners.forEach(listener -> ended.forEach(instance -> listener.released(instance, onOtherNode)));
     }
 
     /** Records that a message's request for the lock of an instance has timed out. */

@@ -10,21 +10,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored messages that have the same event and correlation key as a given manually entered or parked message. Any
- * of them may be a duplicate of that message. Each method runs one query for one row.
+ * The stored messages of all channels that have the same event and correlation key as a given manually entered or
+ * parked message. Any of them may be a duplicate of that message. Each method runs one query for one row.
+ *
+ * @param events the message's event key, and the keys of other events that can trigger the same waiting activity
+ * @param key null selects no message
+ * @param tenant an empty one matches every tenant
  */
 @Internal
-public record RivalMessages(InboxSession session, Set<String> events, @Nullable String key, String tenant) {
-
-    /**
-     * Selects the messages with the given correlation key from all channels; none if the key is null. An empty tenant
-     * matches every tenant.
-     *
-     * @param events the message's event key, and the keys of other events that can trigger the same waiting activity
-     */
-    public static RivalMessages of(InboxSession session, Set<String> events, @Nullable String key, String tenant) {
-        return new RivalMessages(session, events, key, tenant);
-    }
+public record SameKeyMessages(InboxSession session, Set<String> events, @Nullable String key, String tenant) {
 
     public Optional<InboxMessage> unfinished() {
         return find(Rival.UNFINISHED, 0);
@@ -36,7 +30,7 @@ public record RivalMessages(InboxSession session, Set<String> events, @Nullable 
 
     /** Returns when the last of these messages was delivered, in microseconds since 1970; 0 if none was delivered. */
     public long lastDelivery() {
-        return find(Rival.DELIVERED_LAST, 0).map(RivalMessages::deliveredAt).orElse(0L);
+        return find(Rival.DELIVERED_LAST, 0).map(SameKeyMessages::deliveredAt).orElse(0L);
     }
 
     /**
