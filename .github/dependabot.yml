@@ -15,7 +15,7 @@ updates:
         update-types: [version-update:semver-major, version-update:semver-minor]
       - dependency-name: net.jqwik:* # pom.xml says why
   - package-ecosystem: npm
-    directories: [/flowable-pubsub-starter/console-lint, /site]
+    directories: [/console-tests, /site]
     schedule:
       interval: monthly
   - package-ecosystem: github-actions

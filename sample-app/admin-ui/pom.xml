@@ -88,7 +88,7 @@
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
       </plugin>
-      <!-- The browser of the sample's own tests. -->
+      <!-- The browser of the console's tests. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -100,7 +100,7 @@
             </goals>
             <configuration>
               <sources>
-                <source>../src/test/java</source>
+                <source>../../console-tests/src/test/java</source>
               </sources>
             </configuration>
           </execution>

@@ -1,4 +1,4 @@
-package io.github.flowablepubsub.sample;
+package io.github.flowablepubsub.sample.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,17 +11,17 @@ import java.nio.file.Path;
 import javax.tools.ToolProvider;
 
 /** Compiles Java code, such as a block of the manual, against the tests' class path. */
-public final class SnippetCompiler {
+final class SnippetCompiler {
 
     private SnippetCompiler() {}
 
     /** Compiles a code block into the folder, and returns the loader of its classes. */
-    public static URLClassLoader compile(String page, String marker, String imports, Path folder) throws IOException {
+    static URLClassLoader compile(String page, String marker, String imports, Path folder) throws IOException {
         return compile(imports + Manual.block(page, marker), folder);
     }
 
     /** Compiles the text of {@code Snippet.java} into the folder, and returns the loader of its classes. */
-    public static URLClassLoader compile(String code, Path folder) throws IOException {
+    static URLClassLoader compile(String code, Path folder) throws IOException {
         Path source = Files.writeString(folder.resolve("Snippet.java"), code);
         String classPath = System.getProperty("java.class.path");
         int status = ToolProvider.getSystemJavaCompiler()

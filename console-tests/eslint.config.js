@@ -2,7 +2,7 @@ import js from "@eslint/js";
 import { importX } from "eslint-plugin-import-x";
 import { readdirSync } from "node:fs";
 
-const CONSOLE = "src/main/resources/io/github/flowablepubsub/starter/console";
+const CONSOLE = "flowable-pubsub-starter/src/main/resources/io/github/flowablepubsub/starter/console";
 
 /** The table of docs/contributing/architecture.md. A folder imports only from the rows below it. */
 const ROWS = [

@@ -3,7 +3,6 @@ package io.github.flowablepubsub.sample.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.github.flowablepubsub.sample.SnippetCompiler;
 import io.github.flowablepubsub.sample.browser.Browser;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.net.URLClassLoader;

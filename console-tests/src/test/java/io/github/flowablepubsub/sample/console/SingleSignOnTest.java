@@ -9,7 +9,6 @@ import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.operations.PubSubInboxService;
-import io.github.flowablepubsub.sample.SnippetCompiler;
 import io.github.flowablepubsub.sample.browser.Browser;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.io.IOException;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that the manual's pictures show the current models. With {@code -Dpictures=true}, it draws them first. */
 class ModelPicturesTest {
 
-    private static final String COMMAND = "mvn -Pquick -pl sample-app -am test -Dtest=ModelPicturesTest"
+    private static final String COMMAND = "mvn -Pquick -pl console-tests -am test -Dtest=ModelPicturesTest"
             + " -Dsurefire.failIfNoSpecifiedTests=false -Dpictures=true";
     private static final Path DOCS = Path.of("../docs");
     private static final Path QUICK_START = Path.of("../quick-start/src/main/resources/processes/order.bpmn20.xml");

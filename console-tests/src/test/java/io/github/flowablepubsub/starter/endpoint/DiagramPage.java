@@ -20,7 +20,7 @@ public final class DiagramPage implements AutoCloseable {
     public DiagramPage() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         serve("", "text/html", "<!doctype html><title>Diagram</title>");
-        serve("picture.js", "text/javascript", Manual.read("flowable-pubsub-starter/console-lint/picture.js"));
+        serve("picture.js", "text/javascript", Manual.read("console-tests/src/test/resources/picture.js"));
         InboxConsole.assets().forEach((name, text) -> serve(name, "text/javascript", text));
         server.start();
         browser.open("http://127.0.0.1:" + server.getAddress().getPort());

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.operations.PubSubInboxService;
-import io.github.flowablepubsub.sample.SnippetCompiler;
 import io.github.flowablepubsub.sample.browser.Browser;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.net.URLClassLoader;
