@@ -24,7 +24,7 @@ class OrderTest {
         inbox.awaitState(completion, "WAITING");
 
         publish("orderPlaced", "{\"orderId\": \"1\"}");
-        var request = pubSub.awaitPublished("invoice-requests", 1).get(0);
+        var request = pubSub.awaitPublished("invoice-requests", 1).getFirst();
         assertThat(request.getData().toStringUtf8()).isEqualTo("{\"orderId\":\"1\"}");
 
         publish("invoiceCreated", "{\"orderId\": \"1\", \"invoiceNumber\": \"INV-1\"}");

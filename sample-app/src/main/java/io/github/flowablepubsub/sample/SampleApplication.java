@@ -23,7 +23,7 @@ public class SampleApplication {
                 .initializers(new PubSubEndpoint());
     }
 
-    public static void main(String[] args) {
+    static void main(String[] args) {
         // With AUTO_SERVER=TRUE, H2 would otherwise listen on all interfaces.
         System.getProperties().putIfAbsent("h2.bindAddress", "127.0.0.1");
         ConfigurableApplicationContext context = builder().run(args);

@@ -148,7 +148,7 @@ class Story {
         stage.say("The operator delivers it to one token, and removes the other in the same step.");
         RepairResult result = inbox.deliverAndRemoveTokens(
                 inbox.get(parked.id()).orElseThrow().seen(),
-                orders.waiting(order).get(0).getId(),
+                orders.waiting(order).getFirst().getId(),
                 "operator",
                 "handed over twice");
         if (!(result instanceof RepairResult.Done)) {

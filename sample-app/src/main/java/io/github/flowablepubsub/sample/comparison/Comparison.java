@@ -42,8 +42,8 @@ public final class Comparison implements AutoCloseable {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
     private static final int DELIVERY_ATTEMPTS = 10;
-    private static final int MINUTE_MILLIS = 1000;
-    private static final int OUTAGE_MILLIS = 4000;
+    private static final Duration SIMULATED_MINUTE = Duration.ofSeconds(1);
+    private static final Duration OUTAGE = Duration.ofSeconds(4);
     private static final int SETTLED_SECONDS = 3;
 
     private final PubSubServer pubSub = PubSubServer.start();
@@ -104,12 +104,11 @@ public final class Comparison implements AutoCloseable {
     }
 
     /** Runs the comparison and prints its table. */
-    public static void main(String[] args) throws IOException, SQLException, InterruptedException {
+    static void main() throws IOException, SQLException, InterruptedException {
         logErrors();
-        System.out.println(
-                "Six ways to get a message into its process, and what becomes of the orders. Wait a minute ...");
-        System.out.println();
-        System.out.println(run());
+        IO.println("Six ways to get a message into its process, and what becomes of the orders. Wait a minute ...");
+        IO.println();
+        IO.println(run());
         System.exit(0);
     }
 
@@ -156,7 +155,7 @@ public final class Comparison implements AutoCloseable {
         for (Way way : Way.values()) {
             publish(way, Fault.DATABASE_DOWN, 1);
         }
-        Thread.sleep(OUTAGE_MILLIS);
+        Thread.sleep(OUTAGE);
         database = Server.createTcpServer("-tcpPort", String.valueOf(port)).start();
     }
 
@@ -174,7 +173,7 @@ public final class Comparison implements AutoCloseable {
             start(way, Fault.UNREADABLE, 1);
             publish(way, Fault.UNREADABLE, "Auftrag fertig");
         }
-        Thread.sleep(MINUTE_MILLIS);
+        Thread.sleep(SIMULATED_MINUTE);
         for (Way way : Way.values()) {
             start(way, Fault.EARLY, 1);
         }
@@ -303,7 +302,7 @@ public final class Comparison implements AutoCloseable {
     private String settledTable() throws InterruptedException {
         String table = table();
         for (int same = 0; same < SETTLED_SECONDS; same++) {
-            Thread.sleep(1000);
+            Thread.sleep(Duration.ofSeconds(1));
             String now = table();
             if (!now.equals(table)) {
                 table = now;
@@ -354,7 +353,7 @@ public final class Comparison implements AutoCloseable {
             if (System.nanoTime() > deadline) {
                 throw new IllegalStateException("The comparison got stuck: something that it waits for does not come");
             }
-            Thread.sleep(50);
+            Thread.sleep(Duration.ofMillis(50));
         }
     }
 

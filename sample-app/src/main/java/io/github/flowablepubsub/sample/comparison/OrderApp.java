@@ -45,7 +45,7 @@ public final class OrderApp {
      *
      * @param args address of Pub/Sub, URL of the database
      */
-    public static void main(String[] args) throws IOException {
+    static void main(String[] args) throws IOException {
         Comparison.logErrors();
         LogManager.getLogManager().reset();
         ProcessEngine engine = engine(args[1], new PubSubEngineConfigurator(settings(args[0])));
@@ -115,7 +115,7 @@ public final class OrderApp {
 
         private static void hang() {
             try {
-                Thread.sleep(Duration.ofHours(1).toMillis());
+                Thread.sleep(Duration.ofHours(1));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

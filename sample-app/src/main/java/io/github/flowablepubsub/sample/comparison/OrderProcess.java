@@ -41,6 +41,6 @@ final class OrderProcess {
         if (waiting.size() > 1) {
             throw new IllegalStateException(waiting.size() + " tokens wait for order " + order);
         }
-        runtime.messageEventReceived("AuftragAbgeschlossen", waiting.get(0).getId());
+        runtime.messageEventReceived("AuftragAbgeschlossen", waiting.getFirst().getId());
     }
 }

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.sample.comparison;
 
 import com.google.cloud.pubsub.v1.MessageReceiver;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,7 +13,7 @@ final class Receivers {
     private static final int TRIES = 30;
 
     /** The pause between retries in the subscriber callback. Scaled down from the ten seconds used in production. */
-    private static final int PAUSE_MILLIS = 200;
+    private static final Duration PAUSE = Duration.ofMillis(200);
 
     private Receivers() {}
 
@@ -83,7 +84,7 @@ final class Receivers {
 
     private static void sleep() {
         try {
-            Thread.sleep(PAUSE_MILLIS);
+            Thread.sleep(PAUSE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
