@@ -1,6 +1,6 @@
 package io.github.flowablepubsub.model;
 
-import io.github.flowablepubsub.server.support.Internal;
+import io.github.flowablepubsub.Internal;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
