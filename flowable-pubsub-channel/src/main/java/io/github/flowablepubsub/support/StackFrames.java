@@ -1,11 +1,9 @@
 package io.github.flowablepubsub.support;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.Internal;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -15,8 +13,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Shortens a failure's stack trace to the frames that a developer needs: where the root cause was thrown, and the
- * application's code that led there. A {@code Throwable}'s frames never quote a payload, so every operator may read them.
+ * Shortens a stack trace to the top frames of its root cause, and the application's code that led there. A
+ * {@code Throwable}'s frames never quote a payload, so every operator may read them.
  */
 @Internal
 public final class StackFrames {
@@ -34,29 +32,7 @@ public final class StackFrames {
             + "|org\\.(springframework|aspectj|apache|codehaus|hibernate|postgresql|mariadb|h2)|io\\.micrometer"
             + "|com\\.(mysql|zaxxer|fasterxml|google\\.common)|tools\\.jackson)\\.|.*\\$\\$.*CGLIB\\$\\$");
 
-    private final List<StackTraceElement> frames = new ArrayList<>();
-
-    /** The line that separates the frames of two threads, and the index of the frame that follows it. */
-    private String rethrown = "";
-
-    private int rethrownAt = -1;
-
-    /** The class name and the frames of one exception. */
-    public record Thrown(String type, List<StackTraceElement> frames) {
-
-        private static Thrown of(Throwable failure) {
-            return new Thrown(failure.getClass().getName(), List.of(failure.getStackTrace()));
-        }
-    }
-
-    private StackFrames(Thrown root, Stream<Thrown> innermostFirst) {
-        frames.addAll(root.frames());
-        if (!passesEngine(root)) {
-            // The root cause comes from another thread, so the application's line is in the exception of the thread
-            // that waited. Reactor attaches that one as a suppressed exception.
-            innermostFirst.filter(StackFrames::passesEngine).findFirst().ifPresent(this::continueWith);
-        }
-    }
+    private StackFrames() {}
 
     /** Returns the frames for the end of a log line. */
     public static String of(Throwable failure) {
@@ -69,22 +45,45 @@ public final class StackFrames {
      */
     public static String of(Throwable failure, int maxLength) {
         try {
-            Stream<Thrown> innermostFirst = Lists.reverse(Causes.chain(failure)).stream()
-                    .flatMap(link -> Stream.concat(Stream.of(link), Stream.of(link.getSuppressed())))
-                    .map(Thrown::of);
-            return new StackFrames(Thrown.of(Causes.root(failure)), innermostFirst).fitting(maxLength);
+            List<String> frames = new ArrayList<>(framesOf(Causes.root(failure)));
+            if (!frames.isEmpty() && frames.stream().noneMatch(StackFrames::isEngine)) {
+                // The root cause comes from another thread, so the application's line is in the exception of the
+                // thread that waited. Reactor attaches that one as a suppressed exception.
+                Lists.reverse(Causes.chain(failure)).stream()
+                        .flatMap(link -> Stream.concat(Stream.of(link), Stream.of(link.getSuppressed())))
+                        .map(StackFrames::framesOf)
+                        .filter(waiting -> waiting.stream().anyMatch(StackFrames::isEngine))
+                        .findFirst()
+                        .ifPresent(frames::addAll);
+            }
+            return of(frames, maxLength);
         } catch (RuntimeException e) {
             return ""; // an exception may override getStackTrace, as a mock does, and must still be recorded
         }
     }
 
-    /**
-     * Returns the frames of a failure that is known only from its printed stack trace.
-     *
-     * @param innermostFirst the root cause and its wrappers, each followed by the exceptions that it has suppressed
-     */
-    public static String of(List<Thrown> innermostFirst) {
-        return new StackFrames(innermostFirst.get(0), innermostFirst.stream()).fitting(MAX_LENGTH);
+    /** Selects from frames such as {@code a.B.c(B.java:1)}, which are given innermost first. */
+    public static String of(List<String> innermostFirst, int maxLength) {
+        // Scripts and remote exceptions may name their frames freely.
+        List<String> frames = innermostFirst.stream()
+                .map(frame -> Texts.storable(Texts.printable(frame).replace('‖', '|'), MAX_FRAME))
+                .toList();
+        SortedSet<Integer> kept = new TreeSet<>();
+        String text = "";
+        for (int index : mostUsefulFirst(frames)) {
+            kept.add(index);
+            StringBuilder longer = new StringBuilder();
+            int next = 0;
+            for (int shown : kept) {
+                longer.append(omitted(shown - next)).append("\n\tat ").append(frames.get(shown));
+                next = shown + 1;
+            }
+            if (longer.append(omitted(frames.size() - next)).length() > maxLength) {
+                break;
+            }
+            text = longer.toString();
+        }
+        return text;
     }
 
     /** Returns frames as the console shows them: without the tabs and the first line break. */
@@ -92,109 +91,50 @@ public final class StackFrames {
         return frames.replace("\n\t", "\n").strip();
     }
 
-    private void continueWith(Thrown wrapper) {
-        rethrown = "\n\tRethrown as " + wrapper.type();
-        rethrownAt = frames.size();
-        frames.addAll(wrapper.frames());
-    }
-
-    private String fitting(int maxLength) {
-        SortedSet<Integer> kept = new TreeSet<>();
-        String text = "";
-        for (int index : mostUsefulFirst()) {
-            kept.add(index);
-            String longer = print(kept);
-            if (longer.length() > maxLength) {
-                break;
-            }
-            text = longer;
-        }
-        return text;
-    }
-
     /**
      * Ranks the frames. The application's package is unknown, so it is inferred from the frame that the engine has
      * called. In case that frame belongs to an unlisted library, the top frame of each other vendor is kept too.
      */
-    @SuppressWarnings("MixedMutabilityReturnType")
-    private Set<Integer> mostUsefulFirst() {
-        List<Integer> candidates = IntStream.range(0, frames.size())
-                .filter(index -> !isEngine(frames.get(index)) && !isLibrary(frames.get(index)))
-                .boxed()
-                .toList();
-        if (candidates.isEmpty() && rethrownAt == 0) {
-            return Set.of(); // the root cause has no frames, and those of the engine's wrapper would mislead
+    private static List<Integer> mostUsefulFirst(List<String> frames) {
+        List<Integer> unknown = new ArrayList<>();
+        for (int i = 0; i < frames.size() && (unknown.isEmpty() || !isEngine(frames.get(i))); i++) {
+            if (!isEngine(frames.get(i)) && !LIBRARY.matcher(frames.get(i)).lookingAt()) {
+                unknown.add(i);
+            }
         }
-        Set<Integer> ranked = new LinkedHashSet<>();
-        int end = frames.size();
-        if (!candidates.isEmpty()) {
-            int entry = calledByEngine(candidates);
-            List<Integer> own = candidates.stream()
-                    .filter(index -> index <= entry && vendor(index).equals(vendor(entry)))
-                    .toList();
-            ranked.addAll(List.of(own.get(0), 0, entry));
-            Set<String> vendors = new HashSet<>();
-            candidates.stream().filter(index -> vendors.add(vendor(index))).forEach(ranked::add);
-            ranked.addAll(own);
-            end = entry; // the engine's frames below are the same for every failure
+        if (unknown.isEmpty()) {
+            return IntStream.range(0, frames.size()).boxed().toList();
         }
-        IntStream.range(0, end).forEach(ranked::add);
-        return ranked;
-    }
-
-    /** Returns the outermost of the candidates that the engine's innermost call of such code has run. */
-    private int calledByEngine(List<Integer> candidates) {
-        int engine = IntStream.range(Math.max(candidates.get(0), rethrownAt), frames.size())
-                .filter(index -> isEngine(frames.get(index)))
-                .findFirst()
-                .orElse(frames.size());
-        return candidates.stream().filter(index -> index < engine).reduce(0, Math::max);
+        int entry = unknown.get(unknown.size() - 1);
+        List<Integer> own = new ArrayList<>(unknown);
+        own.removeIf(index -> !vendor(frames.get(index)).equals(vendor(frames.get(entry))));
+        List<Integer> ranked = new ArrayList<>(List.of(own.get(0), 0, entry));
+        Set<String> vendors = new HashSet<>();
+        unknown.stream().filter(index -> vendors.add(vendor(frames.get(index)))).forEach(ranked::add);
+        ranked.addAll(own);
+        IntStream.range(0, entry).forEach(ranked::add); // the engine's frames below are the same for every failure
+        return List.copyOf(ranked);
     }
 
     /** Returns the first two parts of a frame's class name, such as {@code com.shop}. */
-    private String vendor(int index) {
-        return String.join(
-                ".",
-                Splitter.on('.')
-                        .splitToStream(frames.get(index).getClassName())
-                        .limit(2)
-                        .toList());
+    private static String vendor(String frame) {
+        return frame.substring(0, frame.indexOf('.', frame.indexOf('.') + 1) + 1);
     }
 
-    private String print(SortedSet<Integer> kept) {
-        StringBuilder text = new StringBuilder();
-        int next = 0;
-        for (int index : kept) {
-            if (next <= rethrownAt && rethrownAt <= index) {
-                text.append(omitted(rethrownAt - next)).append(rethrown);
-                next = rethrownAt;
-            }
-            text.append(omitted(index - next)).append("\n\tat ").append(print(frames.get(index)));
-            next = index + 1;
-        }
-        return text + omitted(frames.size() - next);
-    }
-
-    /** Leaves out the class loader and the module. Scripts and remote exceptions may name their frames freely. */
-    private static String print(StackTraceElement frame) {
-        StackTraceElement plain = new StackTraceElement(
-                frame.getClassName(), frame.getMethodName(), frame.getFileName(), frame.getLineNumber());
-        return Texts.storable(Texts.printable(plain.toString()).replace('‖', '|'), MAX_FRAME);
+    /** Leaves out each frame's class loader and module. */
+    private static List<String> framesOf(Throwable failure) {
+        return Stream.of(failure.getStackTrace())
+                .map(at -> new StackTraceElement(
+                        at.getClassName(), at.getMethodName(), at.getFileName(), at.getLineNumber()))
+                .map(StackTraceElement::toString)
+                .toList();
     }
 
     private static String omitted(int frames) {
         return frames == 0 ? "" : "\n\t... " + frames + " more";
     }
 
-    private static boolean passesEngine(Thrown failure) {
-        return failure.frames().stream().anyMatch(StackFrames::isEngine);
-    }
-
-    private static boolean isEngine(StackTraceElement frame) {
-        return ENGINE.matcher(frame.getClassName()).lookingAt();
-    }
-
-    private static boolean isLibrary(StackTraceElement frame) {
-        return LIBRARY.matcher(frame.getClassName()).lookingAt();
+    private static boolean isEngine(String frame) {
+        return ENGINE.matcher(frame).lookingAt();
     }
 }

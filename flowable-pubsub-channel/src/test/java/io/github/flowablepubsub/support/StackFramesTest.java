@@ -68,9 +68,7 @@ class StackFramesTest {
         joined.setStackTrace(thrownAt(List.of("java.util.concurrent.CompletableFuture", "com.shop.Billing"), ENGINE)
                 .getStackTrace());
 
-        assertThat(StackFrames.of(joined))
-                .containsSubsequence(
-                        "io.netty", "\n\tRethrown as java.util.concurrent.CompletionException", "com.shop.Billing");
+        assertThat(StackFrames.of(joined)).containsSubsequence("io.netty", "com.shop.Billing");
     }
 
     @Test
