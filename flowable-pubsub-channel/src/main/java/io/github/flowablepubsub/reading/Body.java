@@ -153,6 +153,6 @@ public abstract class Body {
         return Limits.NONE;
     }
 
-    /** Feeds the body's field names to a search for missing fields. */
-    void search(FieldSearch search) {}
+    /** Adds the body's members to the list of the message's paths. */
+    void list(MessagePaths paths) {}
 }

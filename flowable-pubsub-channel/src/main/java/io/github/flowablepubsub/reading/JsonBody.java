@@ -162,10 +162,10 @@ final class JsonBody extends TreeBody {
     }
 
     @Override
-    void search(FieldSearch search) {
-        super.search(search);
+    void list(MessagePaths paths) {
+        super.list(paths);
         if (decodedData != null) {
-            decodedData.search(search);
+            decodedData.list(paths);
         }
     }
 }

@@ -20,10 +20,6 @@ final class PathTree {
         return children.computeIfAbsent(step, any -> new PathTree());
     }
 
-    boolean has(String step) {
-        return children.containsKey(step);
-    }
-
     /** Marks this node as the end of a wanted path, so that all descendants in the body match too. */
     void markAsTarget() {
         target = true;

@@ -199,22 +199,22 @@ class TreeBody extends Body {
     }
 
     @Override
-    void search(FieldSearch search) {
+    void list(MessagePaths paths) {
         source.accept(new TreeVisitor(limits) {
             @Override
             void onBegin(@Nullable String name, Kind kind) {
-                search.enter(name);
+                paths.enter(name);
             }
 
             @Override
             void onEnd() {
-                search.leave();
+                paths.leave();
             }
 
             @Override
             void onScalar(@Nullable String name, Kind kind, Supplier<String> text) {
-                search.enter(name);
-                search.leave();
+                paths.enter(name);
+                paths.leave();
             }
         });
     }

@@ -224,24 +224,24 @@ final class XmlBody extends Body {
     }
 
     @Override
-    void search(FieldSearch search) {
+    void list(MessagePaths paths) {
         if (parser == null) {
             return;
         }
-        search.enter(null);
+        paths.enter(null);
         parser.scan(new DefaultHandler2() {
             @Override
             public void startElement(String uri, String localName, String name, Attributes attributes) {
-                search.enter(XmlPath.localName(name));
+                paths.enter(XmlPath.localName(name));
                 for (int i = 0; i < attributes.getLength(); i++) {
-                    search.enter("@" + XmlPath.localName(attributes.getQName(i)));
-                    search.leave();
+                    paths.enter("@" + XmlPath.localName(attributes.getQName(i)));
+                    paths.leave();
                 }
             }
 
             @Override
             public void endElement(String uri, String localName, String name) {
-                search.leave();
+                paths.leave();
             }
         });
     }

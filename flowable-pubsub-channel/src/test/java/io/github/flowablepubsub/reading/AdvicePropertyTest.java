@@ -35,7 +35,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that the mapping paths proposed in an error make the failed message deliverable, and break no message that
@@ -157,8 +156,7 @@ class AdvicePropertyTest {
         Map<String, String> paths = paths(options, "paid", setup);
 
         if (setup.equals(Setup.BINARY_SO_FAR) && random.nextInt(3) > 0) {
-            boolean proposed = followAdvice(new Shape(Format.STRUCTURED_MODE, "paid", paths), options, working);
-            assertThat(proposed || paths.toString().contains("referenceId")).isTrue();
+            followDataAdvice(new Shape(Format.STRUCTURED_MODE, "paid", paths), options, working);
             return;
         }
         String name = random.nextInt(4) == 0 ? SHOP : KEY;
@@ -201,16 +199,49 @@ class AdvicePropertyTest {
                 .isEqualTo(proposed);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void theSuggestedMappingWorksIfACloudEventsDataHasAFieldNamedData(boolean envelope) throws IOException {
-        Setup setup = envelope ? Setup.ENVELOPE : Setup.BINARY_SO_FAR;
+    @Test
+    void theSuggestedMappingWorksIfACloudEventsDataHasAFieldNamedData() throws IOException {
+        Setup setup = Setup.ENVELOPE;
         ObjectNode options = options(setup);
         List<Shape> working = deployWithWorkingShapes(options, setup);
         Map<String, String> paths = new Change("^", "/data", false).of(KEY, paths(options, "paid", setup));
 
         assertThat(followAdvice(new Shape(Format.BINARY_MODE, "paid", paths), options, working))
                 .isTrue();
+    }
+
+    @Test
+    void fieldsThatHaveMovedTogetherAreDeliveredWithTheirOldAndNewPaths() {
+        ObjectNode options = options(Setup.PLAIN);
+        List<Shape> working = deployWithWorkingShapes(options, Setup.PLAIN);
+        Map<String, String> paths = MOVES.get(1).of(KEY, paths(options, "paid", Setup.PLAIN));
+        Sent sent = publish(new Shape(Format.JSON, "paid", paths));
+        InboxMessage row = settled(sent);
+        assertThat(row.error())
+                .contains("/head/orderId exists", "to the old and the new path, and likewise for each field")
+                .doesNotContainPattern(PROPOSAL);
+
+        ObjectNode fields = options.withObject("/mapping/fields");
+        Maps.filterKeys(paths, name -> !name.equals(SHOP))
+                .forEach((name, path) -> fields.putArray(name).add("/" + name).add(path));
+
+        retry(sent, row, options, working);
+    }
+
+    /** Publishes the first structured CloudEvent of a channel, and puts {@code /data} before the mapping's paths. */
+    private void followDataAdvice(Shape structured, ObjectNode options, List<Shape> working) throws IOException {
+        Sent sent = publish(structured);
+        InboxMessage row = settled(sent);
+        assertThat(row.error()).doesNotContainPattern(PROPOSAL);
+        if (!structured.paths().toString().contains("referenceId")) {
+            assertThat(row.error()).contains(".root, and begin every path into the CloudEvent's data with /data");
+        }
+
+        ObjectNode mapping =
+                (ObjectNode) JSON.readTree(options.get("mapping").toString().replace("\"/", "\"/data/"));
+        options.set("mapping", mapping.has("root") ? mapping : mapping.put("root", "/data"));
+
+        retry(sent, row, options, working);
     }
 
     /**
@@ -231,12 +262,16 @@ class AdvicePropertyTest {
             options.withObject(option.head())
                     .set(option.last().getMatchingProperty(), JSON.readTree(proposal.group(2)));
         }
+        retry(sent, row, options, working);
+        return true;
+    }
+
+    private void retry(Sent sent, InboxMessage row, ObjectNode options, List<Shape> working) {
         deploy(options);
         assertThat(operator.retry(row.seen(), "erika")).isInstanceOf(RepairResult.Done.class);
 
-        assertAllAreBooked(working, error);
-        assertBookedOnce(sent, error);
-        return true;
+        assertAllAreBooked(working, String.valueOf(row.error()));
+        assertBookedOnce(sent, String.valueOf(row.error()));
     }
 
     private List<Shape> deployWithWorkingShapes(ObjectNode options, Setup setup) {

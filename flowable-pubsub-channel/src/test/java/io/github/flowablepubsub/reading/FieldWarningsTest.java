@@ -47,7 +47,7 @@ class FieldWarningsTest {
             textBlock =
                     """
             a:string | 'mapping': {'fields': {'a': '/o/Total'}} | {'k': 1, 'o': {'total': 'secret'}} | a is not at /o/Total, but /o/total exists
-            a:string | 'mapping': {'fields': {'a': '/ordr/total'}} | {'k': 1, 'order': {'total': 1}} | but /order exists
+            a:string | 'mapping': {'fields': {'a': '/ordr/total'}} | {'k': 1, 'order': {'total': 1}} | but /order/total exists
             a:string | 'mapping': {'fields': {'a': '/l/0/skuu'}} | {'k': 1, 'l': [{'sku': 1}]} | but /l/0/sku exists
             a:string | 'mapping': {'fields': {'a': '/x/y'}} | {'k': 1, 'secret@example.com': {'a': 1}} | but /*/a exists
             a:string | 'mapping': {'fields': {'a': '/total'}} | {'k': 1} | a is not at /total;

@@ -96,24 +96,20 @@ class ReadingCostTest {
 
     private static int comparisonsForAbsentFields(int members) {
         AtomicInteger reads = new AtomicInteger();
-        FieldSearch search = new FieldSearch(List.of("x"), Set.of());
-        for (int i = 0; i < 30; i++) {
-            List<String> steps = List.of("parent" + i, "x");
-            search.expect(new AbstractList<>() {
-                @Override
-                public String get(int index) {
-                    reads.incrementAndGet();
-                    return steps.get(index);
-                }
+        List<Source> expected = new AbstractList<>() {
+            @Override
+            public Source get(int index) {
+                reads.incrementAndGet();
+                return Source.of("/parent" + index + "/x");
+            }
 
-                @Override
-                public int size() {
-                    return steps.size();
-                }
-            });
-        }
-        new TreeBody(JsonSource.of("{\"o\": {" + "\"a\": 1,".repeat(members) + "\"b\": 1}}"), Limits.NONE)
-                .search(search);
+            @Override
+            public int size() {
+                return 30;
+            }
+        };
+        Body body = new TreeBody(JsonSource.of("{\"o\": {" + "\"a\": 1,".repeat(members) + "\"b\": 1}}"), Limits.NONE);
+        assertThat(new MessagePaths(expected, body, Set.of()).member("b")).isPresent();
         return reads.get();
     }
 
