@@ -139,7 +139,6 @@ final class MicrometerMeasures implements Measures {
         Gauge.builder(UP, () -> isUp(channel.key()) ? 1 : 0)
                 .description("0 while this node can't receive its messages, of one tenant or more")
                 .tags(of(channel))
-                .strongReference(true)
                 .register(registry);
     }
 
@@ -150,7 +149,6 @@ final class MicrometerMeasures implements Measures {
         Gauge.builder(PAUSED, () -> isPaused(channel.key()) ? 1 : 0)
                 .description("1 while this node has paused pulling its messages")
                 .tags(of(channel))
-                .strongReference(true)
                 .register(registry);
     }
 

@@ -13,8 +13,6 @@ import io.github.flowablepubsub.operations.TableState.Snapshot;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tag;
-import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.ToDoubleFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -72,36 +70,27 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
         }
         bound = true;
         PubSubRuntime runtime = configurator.runtime();
-        Gauge.builder(
-                        "flowable.pubsub.relay.up",
-                        runtime,
-                        r -> r.isRelayRunning() && r.relayFailure().isEmpty() ? 1 : 0)
+        gauge(
+                        "relay.up",
+                        () -> runtime.isRelayRunning() && runtime.relayFailure().isEmpty() ? 1 : 0)
                 .description("1 while the relay's threads run on this node, and do not keep failing")
-                .strongReference(true)
                 .register(registry);
-        Gauge.builder("flowable.pubsub.deliveries.stuck", runtime, r -> r.stuckDeliveries()
-                        .size())
+        gauge("deliveries.stuck", () -> runtime.stuckDeliveries().size())
                 .description("deliveries on this node that have taken longer than relay.stuck-after")
-                .strongReference(true)
                 .register(registry);
         TableState table = runtime.table();
-        Gauge.builder("flowable.pubsub.inbox.away", table, TableGauges::secondsUnavailable)
+        gauge("inbox.away", () -> secondsUnavailable(table))
                 .description("for how long the database has been unavailable; 0 while it answers")
                 .baseUnit("seconds")
-                .strongReference(true)
                 .register(registry);
         for (MessageState state : STATES) {
-            Gauge.builder(
-                            "flowable.pubsub.inbox.oldest.age",
-                            table,
-                            t -> seconds(t.look(REFRESH_TIMEOUT).oldest(state)))
+            gauge("inbox.oldest.age", () -> seconds(table.look(REFRESH_TIMEOUT).oldest(state)))
                     .description(
                             state == MessageState.OPEN
                                     ? "for how long the open message has been due that is due for longest"
                                     : "how long ago the oldest " + state + " message was received")
                     .baseUnit("seconds")
-                    .tags(tags("state", state.name()))
-                    .strongReference(true)
+                    .tag("state", state.name())
                     .register(registry);
         }
         cover(table, table.channels().stream().map(ChannelId::key).collect(Collectors.toSet()));
@@ -133,7 +122,7 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
         MicrometerMeasures.registerDeliveries(registry, channel);
         List<Meter> gauges = new ArrayList<>();
         for (MessageState state : STATES) {
-            gauges.add(messages(table, channel, t -> t.look(REFRESH_TIMEOUT).rows(channel, state), state));
+            gauges.add(messages(table, channel, state));
         }
         gauges.add(failingAge(table, new Failures(channel, Reason.PROCESS_FAILED)));
         gauges.add(failingAge(table, new Failures(channel, Reason.INFRASTRUCTURE_FAILED)));
@@ -141,28 +130,27 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
     }
 
     private Meter failingAge(TableState table, Failures failures) {
-        return Gauge.builder(
-                        "flowable.pubsub.inbox.failing.age",
-                        table,
-                        t -> seconds(t.look(REFRESH_TIMEOUT).failing().getOrDefault(failures, Duration.ZERO)))
+        return gauge(
+                        "inbox.failing.age",
+                        () -> seconds(table.look(REFRESH_TIMEOUT).failing().getOrDefault(failures, Duration.ZERO)))
                 .description("the longest time for which the delivery of a message has been failing")
                 .baseUnit("seconds")
-                .tags(tags(
-                        "channel",
-                        failures.channel(),
-                        "reason",
-                        failures.reason().name()))
-                .strongReference(true)
+                .tag("channel", failures.channel())
+                .tag("reason", failures.reason().name())
                 .register(registry);
     }
 
-    private Meter messages(TableState table, String channel, ToDoubleFunction<TableState> rows, MessageState state) {
-        return Gauge.builder("flowable.pubsub.inbox.messages", table, rows)
+    private Meter messages(TableState table, String channel, MessageState state) {
+        return gauge("inbox.messages", () -> table.look(REFRESH_TIMEOUT).rows(channel, state))
                 .description(
                         "messages in the inbox table, of each channel and state counted up to " + TableState.MAX_ROWS)
-                .tags(tags("channel", channel, "state", state.name()))
-                .strongReference(true)
+                .tag("channel", channel)
+                .tag("state", state.name())
                 .register(registry);
+    }
+
+    private static Gauge.Builder<?> gauge(String name, Supplier<Number> value) {
+        return Gauge.builder("flowable.pubsub." + name, value);
     }
 
     private static double secondsUnavailable(TableState table) {
@@ -172,13 +160,5 @@ final class TableGauges implements ApplicationListener<ContextRefreshedEvent>, A
 
     private static double seconds(Duration age) {
         return age.toMillis() / 1000d;
-    }
-
-    /**
-     * Creates tags. The return type is {@code Iterable}, because with {@code Tags} callers would compile against
-     * Micrometer 1.16 overloads that are missing at run time on 1.15.
-     */
-    private static Iterable<Tag> tags(String... keysAndValues) {
-        return Tags.of(keysAndValues);
     }
 }
