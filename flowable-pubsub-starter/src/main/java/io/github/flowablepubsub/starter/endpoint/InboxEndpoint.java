@@ -53,12 +53,6 @@ public class InboxEndpoint {
         this.routes = new InboxRoutes(service, plugin, showPayload, showVariables, access).all();
     }
 
-    /** Creates an endpoint that hides variables. */
-    public InboxEndpoint(
-            PubSubInboxService service, PubSubEngineConfigurator plugin, boolean showPayload, InboxAccess access) {
-        this(service, plugin, showPayload, false, access);
-    }
-
     @ReadOperation
     public WebEndpointResponse<Object> findMessages(Call call) {
         return dispatch(call, GET);
