@@ -188,10 +188,7 @@ record MessageResource(PubSubInboxService service, InboxViews views) {
 
     WebEndpointResponse<Object> draft(
             String instance, String subscription, @Nullable ChannelId channel, @Nullable String fields) {
-        if (instance.isBlank()) {
-            throw new IllegalArgumentException(
-                    "The instance is missing: give the id of the instance that has this wait");
-        }
+        InboxParameters.requireInstance(instance, "the instance that has this wait");
         Map<String, String> values = fields == null ? Map.of() : InboxParameters.texts("fields", fields);
         return withPayloads(() -> service.draft(instance, subscription, channel, values)
                 .map(Responses::ok)
