@@ -3,7 +3,11 @@ package io.github.flowablepubsub.support.version;
 import io.github.flowablepubsub.Internal;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.ibatis.reflection.DefaultReflectorFactory;
+import org.apache.ibatis.reflection.MetaObject;
 import org.apache.ibatis.reflection.Reflector;
+import org.apache.ibatis.reflection.ReflectorFactory;
+import org.apache.ibatis.reflection.SystemMetaObject;
 import org.apache.ibatis.reflection.invoker.Invoker;
 import org.flowable.common.engine.impl.interceptor.Command;
 import org.flowable.engine.impl.cmd.TriggerCmd;
@@ -36,11 +40,13 @@ public final class FlowableFields {
         }
     }
 
+    private static final ReflectorFactory REFLECTORS = new DefaultReflectorFactory();
+
     private FlowableFields() {}
 
     /** Returns the id of the execution that the command triggers, or null if the caller has passed none. */
     public static @Nullable String triggeredExecutionId(TriggerCmd command) {
-        return (String) Fields.of(command).getValue(Field.EXECUTION_ID.fieldName);
+        return (String) fieldsOf(command).getValue(Field.EXECUTION_ID.fieldName);
     }
 
     /** Returns whether the command comes from {@code triggerAsync}. */
@@ -89,14 +95,23 @@ public final class FlowableFields {
     }
 
     private static boolean flag(Object owner, Field field) {
-        return (boolean) Fields.of(owner).getValue(field.fieldName);
+        return (boolean) fieldsOf(owner).getValue(field.fieldName);
     }
 
     /** Most commands lack the field, so only the test can tell that Flowable has renamed it. */
     private static Optional<String> optionalId(Command<?> command, Field field) {
-        var fields = Fields.of(command);
+        var fields = fieldsOf(command);
         return fields.hasGetter(field.fieldName) && fields.getValue(field.fieldName) instanceof String id
                 ? Optional.of(id)
                 : Optional.empty();
+    }
+
+    /** Returns the properties and fields of the object, by name. */
+    private static MetaObject fieldsOf(Object object) {
+        return MetaObject.forObject(
+                object,
+                SystemMetaObject.DEFAULT_OBJECT_FACTORY,
+                SystemMetaObject.DEFAULT_OBJECT_WRAPPER_FACTORY,
+                REFLECTORS);
     }
 }
