@@ -11,6 +11,19 @@ public interface JobPermits {
     /** Waits for a permit. */
     void acquire() throws InterruptedException;
 
+    /** Waits for a permit, and returns false if the thread was interrupted first. */
+    default boolean acquireUnlessInterrupted() {
+        try {
+            acquire();
+            return true;
+        } catch (InterruptedException e) {
+            // Throwing would leave the job locked. Restoring the interrupt makes the job's publish request fail, and
+            // the job is rescheduled.
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
     /** Releases a permit. */
     void release();
 

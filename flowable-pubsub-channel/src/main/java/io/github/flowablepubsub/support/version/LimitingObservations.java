@@ -55,14 +55,7 @@ final class LimitingObservations implements JobExecutionObservationProvider {
         @Override
         public void start() {
             observation.start();
-            try {
-                permits.acquire();
-                acquired = true;
-            } catch (InterruptedException e) {
-                // Throwing would leave the job locked. Restoring the interrupt makes the job's publish request fail,
-                // and the job is rescheduled.
-                Thread.currentThread().interrupt();
-            }
+            acquired = permits.acquireUnlessInterrupted();
         }
 
         @Override

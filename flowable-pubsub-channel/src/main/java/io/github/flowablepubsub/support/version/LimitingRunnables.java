@@ -51,7 +51,7 @@ record LimitingRunnables(ExecuteAsyncRunnableFactory runnables, String handlerTy
 
     private void runLimited(JobInfo job, Runnable runnable) {
         // A full executor may run a job on the thread that created the job, and that thread may already hold a permit.
-        boolean acquired = Context.getCommandContext() == null && acquire();
+        boolean acquired = Context.getCommandContext() == null && permits.acquireUnlessInterrupted();
         try {
             runnable.run();
         } catch (RuntimeException e) {
@@ -63,18 +63,6 @@ record LimitingRunnables(ExecuteAsyncRunnableFactory runnables, String handlerTy
             if (acquired) {
                 permits.release();
             }
-        }
-    }
-
-    private boolean acquire() {
-        try {
-            permits.acquire();
-            return true;
-        } catch (InterruptedException e) {
-            // Throwing would leave the job locked. Restoring the interrupt makes the job's publish request fail, and
-            // the job is rescheduled.
-            Thread.currentThread().interrupt();
-            return false;
         }
     }
 }
