@@ -21,15 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Fetches schema revisions from Pub/Sub's schema service, with the endpoint and credentials of a channel. Thread safe.
  */
 @Internal
-public final class SchemaClient {
+public record SchemaClient(Connections connections) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    private final Connections connections;
-
-    public SchemaClient(Connections connections) {
-        this.connections = connections;
-    }
 
     /**
      * Fetches the definition of a schema revision, without retrying. New revisions are rare, so each call opens its own

@@ -24,17 +24,10 @@ import org.springframework.util.ClassUtils;
  * Logs the admin console's URL at start-up, or the missing prerequisites, such as a web server. Logs nothing unless the
  * Actuator endpoint {@code pubsubinbox} is exposed.
  */
-final class ConsoleAddress implements ApplicationListener<ApplicationStartedEvent> {
+record ConsoleAddress(ApplicationContext context, PubSubProperties.Admin admin)
+        implements ApplicationListener<ApplicationStartedEvent> {
 
     private static final Logger log = LoggerFactory.getLogger(ConsoleAddress.class);
-
-    private final ApplicationContext context;
-    private final PubSubProperties.Admin admin;
-
-    ConsoleAddress(ApplicationContext context, PubSubProperties.Admin admin) {
-        this.context = context;
-        this.admin = admin;
-    }
 
     private static boolean isExposed(Environment environment) {
         return listsEndpoint(environment, "include") && !listsEndpoint(environment, "exclude");

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * message's attributes, such as {@code traceparent}, with or without the prefix that Google's client library adds.
  * Spans have OpenTelemetry's messaging attributes for {@code gcp_pubsub}.
  */
-final class ObservationTracing implements Tracing {
+record ObservationTracing(ObservationRegistry registry) implements Tracing {
 
     static final String NAME = "flowable.pubsub.deliver";
     static final String PUBLISH = "flowable.pubsub.publish";
@@ -37,12 +37,6 @@ final class ObservationTracing implements Tracing {
         FailedException(Throwable failure) {
             super(failure.getClass().getName(), null, false, false);
         }
-    }
-
-    private final ObservationRegistry registry;
-
-    ObservationTracing(ObservationRegistry registry) {
-        this.registry = registry;
     }
 
     @Override

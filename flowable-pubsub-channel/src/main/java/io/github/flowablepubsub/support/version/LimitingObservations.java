@@ -11,16 +11,8 @@ import org.flowable.job.service.impl.asyncexecutor.JobExecutionObservationProvid
  * Applies {@link JobPermits} through the async executor's {@code JobExecutionObservation} hook, which receives the job
  * before the job's transaction takes a database connection. This class can only be loaded with Flowable 7.2 or later.
  */
-final class LimitingObservations implements JobExecutionObservationProvider {
-    private final JobExecutionObservationProvider observations;
-    private final String handlerType;
-    private final JobPermits permits;
-
-    private LimitingObservations(JobExecutionObservationProvider observations, String handlerType, JobPermits permits) {
-        this.observations = observations;
-        this.handlerType = handlerType;
-        this.permits = permits;
-    }
+record LimitingObservations(JobExecutionObservationProvider observations, String handlerType, JobPermits permits)
+        implements JobExecutionObservationProvider {
 
     static void install(AbstractAsyncExecutor executor, String handlerType, JobPermits permits) {
         executor.setJobExecutionObservationProvider(
