@@ -95,7 +95,7 @@ public record PubSubChannelValidator(@Nullable ChannelConfigReader reader) imple
     }
 
     /** A channel of this plugin, inbound or outbound. */
-    interface PubSubChannelModel {
+    public interface PubSubChannelModel {
 
         Map<String, @Nullable Object> file();
 

@@ -5,8 +5,7 @@ import com.google.auth.Credentials;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import io.github.flowablepubsub.channel.DelegateExpressions;
-import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
-import io.github.flowablepubsub.channel.PubSubOutboundChannelModel;
+import io.github.flowablepubsub.channel.PubSubChannelValidator.PubSubChannelModel;
 import io.github.flowablepubsub.support.Logs;
 import java.util.HashSet;
 import java.util.List;
@@ -97,7 +96,8 @@ final class ChannelCredentials {
         for (var entry :
                 List.copyOf(beans.registry().getChannelDefinitionCache().getAll())) {
             ChannelModel channel = entry.getChannelModel();
-            if (file(channel).get("connection") instanceof Map<?, ?> connection
+            if (channel instanceof PubSubChannelModel ours
+                    && ours.file().get("connection") instanceof Map<?, ?> connection
                     && connection.get("credentialsDelegateExpression") instanceof String expression
                     && !reservedByExpression.containsKey(expression)) {
                 reservedByExpression.put(expression, candidatesIn(channel.getKey(), expression));
@@ -123,13 +123,6 @@ final class ChannelCredentials {
             log.debug("Can't resolve {}; channel {} reports it when it connects", expression, channelKey, e);
         }
         return names;
-    }
-
-    private static Map<String, ?> file(ChannelModel channel) {
-        if (channel instanceof PubSubInboundChannelModel inbound) {
-            return inbound.file();
-        }
-        return channel instanceof PubSubOutboundChannelModel outbound ? outbound.file() : Map.of();
     }
 
     /**
