@@ -1,13 +1,13 @@
 package io.github.flowablepubsub.channel;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.reading.Mapping;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code mapping} section of a channel file: where in a message the value of each event field is found. */
@@ -37,8 +37,8 @@ public record MappingSettings(
         return new Mapping(
                 path == null ? "" : CharMatcher.is('/').trimTrailingFrom(path),
                 merged,
-                union(lists, event.lists),
-                union(required, event.required));
+                ImmutableSet.copyOf(Iterables.concat(lists, event.lists)),
+                ImmutableSet.copyOf(Iterables.concat(required, event.required)));
     }
 
     /**
@@ -50,11 +50,5 @@ public record MappingSettings(
         MappingSettings own = events.get(eventKey);
         return (own != null && own.fields.containsKey(field))
                 || (!fields.containsKey(field) && events.values().stream().anyMatch(event -> event.root != null));
-    }
-
-    private static Set<String> union(List<String> shared, List<String> own) {
-        Set<String> all = new LinkedHashSet<>(shared);
-        all.addAll(own);
-        return all;
     }
 }
