@@ -52,15 +52,9 @@ public final class OutboundText {
         return FlowableJson.unquoted(value).toString();
     }
 
-    /**
-     * Formats the value of a Pub/Sub attribute. CloudEvents requires an offset in {@code ce-time}, so a local time
-     * there gets the JVM's time zone.
-     */
-    private static String ofAttribute(String name, Object value) {
-        return of(
-                name.equals("ce-time") && value instanceof LocalDateTime time
-                        ? time.atZone(ZoneId.systemDefault())
-                        : value);
+    /** Formats {@code ce-time}. CloudEvents requires an offset there, so a local time gets the JVM's time zone. */
+    private static String ofCloudEventTime(Object value) {
+        return of(value instanceof LocalDateTime time ? time.atZone(ZoneId.systemDefault()) : value);
     }
 
     /**
@@ -68,7 +62,7 @@ public final class OutboundText {
      * value must fit that field's type.
      */
     public static String ofHeader(EventInstance event, String name, Object value) {
-        Object zoned = name.equals("ce-time") ? ofAttribute(name, value) : value;
+        Object zoned = name.equals("ce-time") ? ofCloudEventTime(value) : value;
         return event.getHeaderInstances().stream()
                 .filter(header -> header.getDefinitionName().equals(name))
                 .findFirst()
