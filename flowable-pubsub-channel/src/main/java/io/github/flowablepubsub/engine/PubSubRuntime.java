@@ -23,9 +23,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.flowable.common.engine.api.Engine;
 import org.flowable.common.engine.api.engine.EngineLifecycleListener;
-import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
-import org.flowable.eventregistry.impl.persistence.entity.EventDeploymentEntity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -243,14 +241,6 @@ public final class PubSubRuntime implements EngineLifecycleListener {
 
     void channelsChanged() {
         channels.refreshSoon();
-    }
-
-    void guardDeployments(AbstractEngineConfiguration engine) {
-        node.modelCheck.guardDeployments(engine);
-    }
-
-    void checkChannels(EventDeploymentEntity deployment) {
-        node.modelCheck.checkChannels(deployment);
     }
 
     void modelsDeployed() {
