@@ -4,7 +4,7 @@ import { readdirSync } from "node:fs";
 
 const CONSOLE = "flowable-pubsub-starter/src/main/resources/io/github/flowablepubsub/starter/console";
 
-/** The table of docs/contributing/architecture.md. A folder imports only from the rows below it. */
+/** The table of docs/contributing/console.md. A folder imports only from the rows below it. */
 const ROWS = [
   ["overview", "order", "message", "lists"],
   ["actions"],
@@ -21,7 +21,7 @@ const zones = readdirSync(CONSOLE, { withFileTypes: true })
   .map(({ name }) => {
     const row = ROWS.findIndex((folders) => folders.includes(name));
     if (row < 0) {
-      throw new Error(`Add the folder ${name} to ROWS, and to the table in docs/contributing/architecture.md`);
+      throw new Error(`Add the folder ${name} to ROWS, and to the table in docs/contributing/console.md`);
     }
     const except = [name, ...(EMBEDS[name] ?? []), ...ROWS.slice(row + 1).flat()];
     return { target: `${CONSOLE}/${name}`, from: CONSOLE, except, message: `Import only from ${except.join(", ")}.` };
