@@ -44,7 +44,7 @@ public final class DeploymentGuard implements EngineDeployer {
     private static final Logger log = LoggerFactory.getLogger(ModelCheck.class);
 
     /** The errors that a changed event can cause in a model. */
-    private static final Set<ModelFinding.Code> MISFITS = Set.of(
+    private static final Set<ModelFinding.Code> MISMATCH_CODES = Set.of(
             ModelFinding.Code.UNKNOWN_FIELD,
             ModelFinding.Code.CONSTANT_FIELD_VALUE,
             ModelFinding.Code.MISSING_CORRELATION,
@@ -52,7 +52,7 @@ public final class DeploymentGuard implements EngineDeployer {
             ModelFinding.Code.CONSTANT_CORRELATION_VALUE);
 
     /** Identifies a model check finding without its file path, which may differ between releases of the application. */
-    private record Misfit(String tenantId, String definitionKey, String element, String problem) {}
+    private record EventMismatch(String tenantId, String definitionKey, String element, String problem) {}
 
     private record Start(String tenantId, boolean isCase, String definitionKey, String event) {}
 
@@ -185,17 +185,18 @@ public final class DeploymentGuard implements EngineDeployer {
      * committed, so after a rollback the old models would run with them.
      */
     private boolean isSafeToRollBack(Listing before, Listing after) {
-        return misfits(after).containsAll(misfits(before));
+        return eventMismatches(after).containsAll(eventMismatches(before));
     }
 
     /**
      * Returns the mismatches between the models and their event definitions. Includes errors that the user has
      * configured to ignore, because ignoring the error of one field also hides those of the element's other fields.
      */
-    private Set<Misfit> misfits(Listing listing) {
+    private Set<EventMismatch> eventMismatches(Listing listing) {
         return allErrors(listing)
-                .filter(error -> MISFITS.contains(error.code()))
-                .map(error -> new Misfit(error.tenantId(), error.definitionKey(), error.element(), error.problem()))
+                .filter(error -> MISMATCH_CODES.contains(error.code()))
+                .map(error ->
+                        new EventMismatch(error.tenantId(), error.definitionKey(), error.element(), error.problem()))
                 .collect(Collectors.toSet());
     }
 
