@@ -71,7 +71,7 @@ final class RepairProtocol {
     /** Aborts an action: rolls back its transaction and carries the result for the operator. */
     static final class NotDoneException extends FlowableException {
         private static final long serialVersionUID = 1L;
-        private final transient RepairResult result;
+        final transient RepairResult result;
 
         private NotDoneException(RepairResult result) {
             super("Not done: " + result);
@@ -81,7 +81,11 @@ final class RepairProtocol {
     }
 
     static NotDoneException refused(InboxMessage row, String why) {
-        return new NotDoneException(new Refused(row.id(), why));
+        return refused(row.id(), why);
+    }
+
+    static NotDoneException refused(long row, String why) {
+        return new NotDoneException(new Refused(row, why));
     }
 
     /** A row before an action, and its state and lane afterwards. */
