@@ -16,18 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Pauses and resumes inbound channels. */
-final class ChannelControl {
+record ChannelControl(InboxTransactions transactions, ChannelRegistry channels, PausedChannels paused) {
     private static final Logger log = LoggerFactory.getLogger(ChannelControl.class);
-
-    private final InboxTransactions transactions;
-    private final ChannelRegistry channels;
-    private final PausedChannels paused;
-
-    ChannelControl(InboxTransactions transactions, ChannelRegistry channels, PausedChannels paused) {
-        this.transactions = transactions;
-        this.channels = channels;
-        this.paused = paused;
-    }
 
     /**
      * Returns the registered channel with this id. Throws {@link IllegalArgumentException} if the channel is not

@@ -29,20 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes a job of a process or case instance executable that has failed, or that a silent node holds up. */
-final class JobRetry {
+record JobRetry(InboxTransactions transactions, InstanceQueries instances, DeadNodes deadNodes) {
     private static final Logger log = LoggerFactory.getLogger(JobRetry.class);
 
     private static final ChannelId NO_CHANNEL = new ChannelId("", "");
-
-    private final InboxTransactions transactions;
-    private final InstanceQueries instances;
-    private final DeadNodes deadNodes;
-
-    JobRetry(InboxTransactions transactions, InstanceQueries instances, DeadNodes deadNodes) {
-        this.transactions = transactions;
-        this.instances = instances;
-        this.deadNodes = deadNodes;
-    }
 
     /** Retries the job of a failed send. The event keeps its id. */
     boolean retrySend(String job, OperatorAction action) {

@@ -41,32 +41,18 @@ import org.slf4j.LoggerFactory;
  * it, write a guarded update, and release the messages behind it. The lane's lock keeps an action from changing a
  * message during its delivery. Thread safe.
  */
-final class RepairProtocol {
+record RepairProtocol(
+        InboxTransactions transactions,
+        ChannelRegistry channels,
+        Correlator correlator,
+        CompositeFailureClassifier classifier,
+        Consumer<Lane> relay) {
 
     /** One logger serves all actions, because users configure it by name. */
     private static final Logger log = LoggerFactory.getLogger(MessageRepair.class);
 
     /** The delay before an operator's action is attempted again, such as when the lane was locked. */
     private static final Duration PAUSE = Duration.ofMillis(25);
-
-    private final InboxTransactions transactions;
-    private final ChannelRegistry channels;
-    private final Correlator correlator;
-    private final CompositeFailureClassifier classifier;
-    private final Consumer<Lane> relay;
-
-    RepairProtocol(
-            InboxTransactions transactions,
-            ChannelRegistry channels,
-            Correlator correlator,
-            CompositeFailureClassifier classifier,
-            Consumer<Lane> relay) {
-        this.transactions = transactions;
-        this.channels = channels;
-        this.correlator = correlator;
-        this.classifier = classifier;
-        this.relay = relay;
-    }
 
     /** Aborts an action: rolls back its transaction and carries the result for the operator. */
     static final class NotDoneException extends FlowableException {
