@@ -53,17 +53,31 @@ public record InboxTables(DataSource database) {
     public List<StoredOutcome> outcomes(String messageId) {
         String sql =
                 "select CHANNEL_KEY_, STATE_, REASON_, LAST_ERROR_ from FLW_PUBSUB_INBOX where MESSAGE_ID_ = ? order by ID_";
+        return query(
+                sql,
+                row -> new StoredOutcome(row.getString(1), row.getString(2), row.getString(3), row.getString(4)),
+                messageId);
+    }
+
+    /** Reads the current row of a result. */
+    public interface RowReader<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    /** Runs a query on a connection of its own, and returns its rows. */
+    public <T> List<T> query(String sql, RowReader<T> reader, String... parameters) {
         try (Connection connection = database.getConnection();
                 PreparedStatement query = connection.prepareStatement(sql)) {
-            query.setString(1, messageId);
-            List<StoredOutcome> outcomes = new ArrayList<>();
+            for (int i = 0; i < parameters.length; i++) {
+                query.setString(i + 1, parameters[i]);
+            }
+            List<T> result = new ArrayList<>();
             try (ResultSet rows = query.executeQuery()) {
                 while (rows.next()) {
-                    outcomes.add(new StoredOutcome(
-                            rows.getString(1), rows.getString(2), rows.getString(3), rows.getString(4)));
+                    result.add(reader.read(rows));
                 }
             }
-            return outcomes;
+            return result;
         } catch (SQLException e) {
             throw unreadable(e);
         }

@@ -215,13 +215,7 @@ public record PendingWork(Registry server, DataSource database, PolledMessages p
     }
 
     private boolean hasWaitingMessages() {
-        try (Connection connection = database.getConnection();
-                PreparedStatement query =
-                        connection.prepareStatement("select 1 from FLW_PUBSUB_INBOX where STATE_ = 'WAITING' limit 1");
-                ResultSet rows = query.executeQuery()) {
-            return rows.next();
-        } catch (SQLException e) {
-            throw InboxTables.unreadable(e);
-        }
+        String sql = "select 1 from FLW_PUBSUB_INBOX where STATE_ = 'WAITING' limit 1";
+        return !new InboxTables(database).query(sql, row -> true).isEmpty();
     }
 }

@@ -2,13 +2,13 @@ package io.github.flowablepubsub.server.helpers;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 
 /**
@@ -29,7 +29,7 @@ final class PolledMessages {
                     + " where p.CHANNEL_KEY_ = i.CHANNEL_KEY_ and p.CHANNEL_TENANT_ID_ = i.CHANNEL_TENANT_ID_"
                     + " and p.SCOPE_ is not null)";
 
-    private final DataSource database;
+    private final InboxTables tables;
     private final Set<Long> known = new HashSet<>();
     private final Set<Long> unwanted = new HashSet<>();
 
@@ -39,7 +39,7 @@ final class PolledMessages {
     private long delivered;
 
     PolledMessages(DataSource database) {
-        this.database = database;
+        this.tables = new InboxTables(database);
     }
 
     /** Returns the ids of the rows that were ever seen polled. They are {@code OPEN} during each offer. */
@@ -66,15 +66,8 @@ final class PolledMessages {
     /** Starts over if any message was delivered since the last call, and returns whether it did. */
     boolean startOverIfDelivered() {
         long before = delivered;
-        try (Connection connection = database.getConnection();
-                PreparedStatement query =
-                        connection.prepareStatement("select count(*) from FLW_PUBSUB_INBOX where STATE_ = 'DONE'");
-                ResultSet count = query.executeQuery()) {
-            count.next();
-            delivered = count.getLong(1);
-        } catch (SQLException e) {
-            throw InboxTables.unreadable(e);
-        }
+        String sql = "select count(*) from FLW_PUBSUB_INBOX where STATE_ = 'DONE'";
+        delivered = tables.query(sql, row -> row.getLong(1)).get(0);
         if (delivered == before) {
             return false;
         }
@@ -96,23 +89,15 @@ final class PolledMessages {
     }
 
     private Map<Long, Integer> attempts() {
-        try (Connection connection = database.getConnection();
-                PreparedStatement query = connection.prepareStatement("select i.ID_, i.ATTEMPTS_ from " + ROWS);
-                ResultSet rows = query.executeQuery()) {
-            Map<Long, Integer> attempts = new HashMap<>();
-            while (rows.next()) {
-                attempts.put(rows.getLong(1), rows.getInt(2));
-            }
-            return attempts;
-        } catch (SQLException e) {
-            throw InboxTables.unreadable(e);
-        }
+        String sql = "select i.ID_, i.ATTEMPTS_ from " + ROWS;
+        return tables.query(sql, row -> Map.entry(row.getLong(1), row.getInt(2))).stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     private void makeDue(long id) {
         String sql = "update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = current_timestamp(6) where ID_ = ?"
                 + " and STATE_ = 'WAITING' and REASON_ = 'NO_MATCH' and NEXT_ATTEMPT_ > current_timestamp(6)";
-        try (Connection connection = database.getConnection();
+        try (Connection connection = tables.database().getConnection();
                 PreparedStatement update = connection.prepareStatement(sql)) {
             update.setLong(1, id);
             update.executeUpdate();

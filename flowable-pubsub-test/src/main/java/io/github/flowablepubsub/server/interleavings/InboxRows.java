@@ -3,13 +3,10 @@ package io.github.flowablepubsub.server.interleavings;
 import io.github.flowablepubsub.server.helpers.InboxTables;
 import io.github.flowablepubsub.server.helpers.StoredOutcome;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Timestamp;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -56,26 +53,18 @@ record InboxRows(DataSource database) {
 
     /** Returns the rows in the sequence that the plugin keeps within a lane. */
     List<InboxRow> read() {
-        try (Connection connection = database.getConnection();
-                PreparedStatement query = connection.prepareStatement(SELECT);
-                ResultSet found = query.executeQuery()) {
-            List<InboxRow> rows = new ArrayList<>();
-            while (found.next()) {
-                String channel = found.getString(3);
-                rows.add(new InboxRow(
-                        found.getLong(1),
-                        found.getString(2),
-                        new InboxRow.Lane(channel, found.getString(4), found.getString(5)),
-                        found.getString(6),
-                        new StoredOutcome(channel, found.getString(7), found.getString(8), found.getString(9)),
-                        found.getString(10),
-                        found.getInt(11) == 1,
-                        untilExpiry(found.getTimestamp(12), found.getTimestamp(13))));
-            }
-            return rows;
-        } catch (SQLException e) {
-            throw InboxTables.unreadable(e);
-        }
+        return new InboxTables(database).query(SELECT, found -> {
+            String channel = found.getString(3);
+            return new InboxRow(
+                    found.getLong(1),
+                    found.getString(2),
+                    new InboxRow.Lane(channel, found.getString(4), found.getString(5)),
+                    found.getString(6),
+                    new StoredOutcome(channel, found.getString(7), found.getString(8), found.getString(9)),
+                    found.getString(10),
+                    found.getInt(11) == 1,
+                    untilExpiry(found.getTimestamp(12), found.getTimestamp(13)));
+        });
     }
 
     private static @Nullable Duration untilExpiry(@Nullable Timestamp expiry, Timestamp now) {
