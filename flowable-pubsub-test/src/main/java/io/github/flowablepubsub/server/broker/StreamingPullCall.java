@@ -136,10 +136,26 @@ final class StreamingPullCall implements StreamObserver<StreamingPullRequest>, R
         }
     }
 
+    /** Applies a request's acks and deadline changes. Confirms them only with exactly-once delivery. */
     private void apply(LiveSubscription open, StreamingPullRequest request) {
-        StreamingPullResponse confirmation = StreamAcks.apply(open, request);
-        if (confirmation != null) {
-            answersDue.add(confirmation);
+        if (request.getModifyDeadlineAckIdsCount() != request.getModifyDeadlineSecondsCount()) {
+            throw Errors.invalid("modify_deadline_ack_ids and modify_deadline_seconds differ in size");
+        }
+        StreamingPullResponse.Builder confirmation = StreamingPullResponse.newBuilder();
+        boolean confirmed = false;
+        if (request.getAckIdsCount() > 0) {
+            AckResults results = open.acknowledge(request.getAckIdsList());
+            confirmation.setAcknowledgeConfirmation(results.ofAcks());
+            confirmed |= results.exactlyOnce();
+        }
+        if (request.getModifyDeadlineAckIdsCount() > 0) {
+            AckResults results =
+                    open.modifyDeadlines(request.getModifyDeadlineAckIdsList(), request::getModifyDeadlineSeconds);
+            confirmation.setModifyAckDeadlineConfirmation(results.ofDeadlines());
+            confirmed |= results.exactlyOnce();
+        }
+        if (confirmed) {
+            answersDue.add(confirmation.build());
             wake();
         }
     }
