@@ -32,7 +32,7 @@ public final class LiveSubscription {
     private final MessageQueue queue;
     private final Receivers receivers = new Receivers();
     private final Counters counters = new Counters();
-    private final DeadLetterTopics deadLetterTopics;
+    private final Registry registry;
     private volatile Subscription config;
     private @Nullable Status outage;
     private boolean losingAcks;
@@ -40,10 +40,10 @@ public final class LiveSubscription {
     private volatile boolean keepingHalfClosed;
     private volatile Duration streamLifetime = Duration.ZERO;
 
-    LiveSubscription(Subscription config, DeadLetterTopics deadLetterTopics, ServerMemory memory) {
+    LiveSubscription(Subscription config, Registry registry, ServerMemory memory) {
         this.config = config;
         this.queue = new MessageQueue(config.getEnableMessageOrdering(), DeliveryPolicy.of(config), memory);
-        this.deadLetterTopics = deadLetterTopics;
+        this.registry = registry;
     }
 
     public Subscription config() {
@@ -340,7 +340,7 @@ public final class LiveSubscription {
     }
 
     private void forward(DeadLetter letter) {
-        boolean forwarded = deadLetterTopics.forward(letter.topic(), letter.wrapped(config.getName()));
+        boolean forwarded = registry.forward(letter.topic(), letter.wrapped(config.getName()));
         change(() -> {
             queue.bury(letter, forwarded);
             if (forwarded) {

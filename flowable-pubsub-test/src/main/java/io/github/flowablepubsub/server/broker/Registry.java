@@ -25,7 +25,7 @@ import java.util.function.UnaryOperator;
  * All topics, subscriptions and schemas by full name. Creation and deletion are mutually exclusive; reads never block.
  */
 @Internal
-public final class Registry implements DeadLetterTopics {
+public final class Registry {
 
     private final InstantSource clock;
     private final List<Consumer<Subscription>> listeners = new CopyOnWriteArrayList<>();
@@ -104,8 +104,11 @@ public final class Registry implements DeadLetterTopics {
         topics.remove(name);
     }
 
-    @Override
-    public boolean forward(String topic, PubsubMessage message) {
+    /**
+     * Publishes the message to the dead-letter topic. Returns false if the topic no longer exists. Must not be called
+     * with a lock held.
+     */
+    boolean forward(String topic, PubsubMessage message) {
         LiveTopic found = topics.get(topic);
         if (found == null) {
             return false;
