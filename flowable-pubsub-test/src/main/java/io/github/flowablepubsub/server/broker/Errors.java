@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the gRPC errors that Pub/Sub returns. */
 final class Errors {
@@ -42,6 +43,13 @@ final class Errors {
 
     static Status notFound(String name) {
         return Status.NOT_FOUND.withDescription("Resource not found (resource=" + name + ").");
+    }
+
+    static <T> T requireFound(@Nullable T resource, String name) {
+        if (resource == null) {
+            throw notFound(name).asRuntimeException();
+        }
+        return resource;
     }
 
     static StatusRuntimeException unsupported(String field) {

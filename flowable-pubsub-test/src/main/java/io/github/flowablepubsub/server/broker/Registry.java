@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -80,22 +81,11 @@ public final class Registry {
     }
 
     LiveTopic topic(String name) {
-        LiveTopic topic = topics.get(name);
-        if (topic == null) {
-            throw Errors.notFound(name).asRuntimeException();
-        }
-        return topic;
+        return Errors.requireFound(topics.get(name), name);
     }
 
     NavigableMap<String, Topic> topics(String project) {
-        String prefix = ResourceNames.prefix(project, "topics");
-        TreeMap<String, Topic> found = new TreeMap<>();
-        topics.tailMap(prefix).forEach((name, topic) -> {
-            if (name.startsWith(prefix)) {
-                found.put(name, topic.config());
-            }
-        });
-        return found;
+        return configs(topics, ResourceNames.prefix(project, "topics"), LiveTopic::config);
     }
 
     public synchronized void deleteTopic(String name) {
@@ -162,19 +152,19 @@ public final class Registry {
     }
 
     public LiveSubscription subscription(String name) {
-        LiveSubscription subscription = subscriptions.get(name);
-        if (subscription == null) {
-            throw Errors.notFound(name).asRuntimeException();
-        }
-        return subscription;
+        return Errors.requireFound(subscriptions.get(name), name);
     }
 
     NavigableMap<String, Subscription> subscriptions(String project) {
-        String prefix = ResourceNames.prefix(project, "subscriptions");
-        TreeMap<String, Subscription> found = new TreeMap<>();
-        subscriptions.tailMap(prefix).forEach((name, subscription) -> {
+        return configs(subscriptions, ResourceNames.prefix(project, "subscriptions"), LiveSubscription::config);
+    }
+
+    private static <R, C> NavigableMap<String, C> configs(
+            NavigableMap<String, R> resources, String prefix, Function<R, C> config) {
+        TreeMap<String, C> found = new TreeMap<>();
+        resources.tailMap(prefix).forEach((name, resource) -> {
             if (name.startsWith(prefix)) {
-                found.put(name, subscription.config());
+                found.put(name, config.apply(resource));
             }
         });
         return found;

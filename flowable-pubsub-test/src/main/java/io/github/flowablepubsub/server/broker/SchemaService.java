@@ -39,11 +39,7 @@ public final class SchemaService extends SchemaServiceGrpc.SchemaServiceImplBase
     }
 
     public synchronized Schema find(String name) {
-        Schema revision = revisions.get(name);
-        if (revision == null) {
-            throw Errors.notFound(name).asRuntimeException();
-        }
-        return revision;
+        return Errors.requireFound(revisions.get(name), name);
     }
 
     /** Adds the attributes that name the schema, its latest revision and the encoding, unless a test has set them. */
