@@ -1,10 +1,11 @@
 package io.github.flowablepubsub.server.broker;
 
+import com.google.common.collect.Maps;
 import com.google.pubsub.v1.StreamingPullResponse.AcknowledgeConfirmation;
 import com.google.pubsub.v1.StreamingPullResponse.ModifyAckDeadlineConfirmation;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The result for each ack id of a request. Clients receive these results only with exactly-once delivery. Otherwise
@@ -42,10 +43,7 @@ record AckResults(boolean exactlyOnce, Map<String, AckOutcome> outcomes) {
                 .build();
     }
 
-    private List<String> with(AckOutcome wanted) {
-        return outcomes.entrySet().stream()
-                .filter(entry -> entry.getValue() == wanted)
-                .map(Map.Entry::getKey)
-                .toList();
+    private Set<String> with(AckOutcome wanted) {
+        return Maps.filterValues(outcomes, wanted::equals).keySet();
     }
 }

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.server.broker;
 
+import com.google.common.collect.Comparators;
 import com.google.pubsub.v1.PullRequest;
 import com.google.pubsub.v1.PullResponse;
 import io.grpc.Context;
@@ -126,11 +127,7 @@ final class PullCall implements Receiver {
             return MAX_WAIT;
         }
         Duration left = Duration.ofNanos(Math.max(0, clientDeadline.timeRemaining(TimeUnit.NANOSECONDS)));
-        Duration margin = min(ANSWER_MARGIN, left.dividedBy(4));
-        return min(MAX_WAIT, left.minus(margin));
-    }
-
-    private static Duration min(Duration a, Duration b) {
-        return a.compareTo(b) < 0 ? a : b;
+        Duration margin = Comparators.min(ANSWER_MARGIN, left.dividedBy(4));
+        return Comparators.min(MAX_WAIT, left.minus(margin));
     }
 }

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.server.broker;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
 import java.util.List;
@@ -74,8 +75,6 @@ final class Replay {
 
     /** Puts acked messages back at the head of their lanes, keeping their original order. */
     private void restore(List<AckedHistory.Entry> entries) {
-        for (int i = entries.size() - 1; i >= 0; i--) {
-            backlog.restore(entries.get(i).key(), entries.get(i).message());
-        }
+        Lists.reverse(entries).forEach(entry -> backlog.restore(entry.key(), entry.message()));
     }
 }

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.server.interleavings;
 
+import com.google.common.base.Strings;
 import java.util.List;
 import java.util.Objects;
 
@@ -48,9 +49,7 @@ final class FailureReport {
         List<String> steps = run.steps();
         int shown = run.endless() ? Math.min(steps.size(), STEPS_OF_ENDLESS_RUN) : steps.size();
         for (int i = 0; i < shown; i++) {
-            String number = String.valueOf(i + 1);
-            text.append(" ".repeat(Math.max(0, 3 - number.length())))
-                    .append(number)
+            text.append(Strings.padStart(String.valueOf(i + 1), 3, ' '))
                     .append(". ")
                     .append(steps.get(i).replace("\n", "\n     "))
                     .append('\n');
