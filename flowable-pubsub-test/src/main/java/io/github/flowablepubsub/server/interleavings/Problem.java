@@ -17,10 +17,6 @@ record Problem(String headline, String detail, @Nullable Throwable cause) {
 
     /** Describes an exception by its innermost message, because Flowable's wrappers name only ids. */
     static Problem thrown(String headline, Throwable thrown) {
-        return new Problem(headline, rootCause(thrown), thrown);
-    }
-
-    static String rootCause(Throwable thrown) {
-        return Throwables.getRootCause(thrown).toString();
+        return new Problem(headline, Throwables.getRootCause(thrown).toString(), thrown);
     }
 }
