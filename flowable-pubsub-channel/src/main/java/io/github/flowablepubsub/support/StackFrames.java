@@ -45,25 +45,36 @@ public final class StackFrames {
      */
     public static String of(Throwable failure, int maxLength) {
         try {
-            List<String> frames = new ArrayList<>(framesOf(Causes.root(failure)));
-            if (!frames.isEmpty() && frames.stream().noneMatch(StackFrames::isEngine)) {
-                // The root cause comes from another thread, so the application's line is in the exception of the
-                // thread that waited. Reactor attaches that one as a suppressed exception.
-                Lists.reverse(Causes.chain(failure)).stream()
-                        .flatMap(link -> Stream.concat(Stream.of(link), Stream.of(link.getSuppressed())))
-                        .map(StackFrames::framesOf)
-                        .filter(waiting -> waiting.stream().anyMatch(StackFrames::isEngine))
-                        .findFirst()
-                        .ifPresent(frames::addAll);
-            }
-            return of(frames, maxLength);
+            Stream<List<String>> innermostFirst = Lists.reverse(Causes.chain(failure)).stream()
+                    .flatMap(link -> Stream.concat(Stream.of(link), Stream.of(link.getSuppressed())))
+                    .map(StackFrames::framesOf);
+            return of(framesOf(Causes.root(failure)), innermostFirst, maxLength);
         } catch (RuntimeException e) {
             return ""; // an exception may override getStackTrace, as a mock does, and must still be recorded
         }
     }
 
-    /** Selects from frames such as {@code a.B.c(B.java:1)}, which are given innermost first. */
-    public static String of(List<String> innermostFirst, int maxLength) {
+    /**
+     * Selects from frames such as {@code a.B.c(B.java:1)}.
+     *
+     * @param innermostFirst the frames of the root cause and its wrappers, each followed by those of suppressed exceptions
+     */
+    public static String of(List<String> root, Stream<List<String>> innermostFirst, int maxLength) {
+        List<String> frames = new ArrayList<>(root);
+        if (root.stream().noneMatch(StackFrames::isEngine)) {
+            // The root cause comes from another thread or has no frames, so the application's line is in the exception
+            // of the thread that waited. Reactor attaches that one as a suppressed exception.
+            innermostFirst
+                    .filter(waiting -> waiting.stream().anyMatch(StackFrames::isEngine))
+                    .findFirst()
+                    // The engine's frames alone would mislead.
+                    .filter(waiting -> !root.isEmpty() || waiting.stream().anyMatch(StackFrames::isUnknown))
+                    .ifPresent(frames::addAll);
+        }
+        return print(frames, maxLength);
+    }
+
+    private static String print(List<String> innermostFirst, int maxLength) {
         // Scripts and remote exceptions may name their frames freely.
         List<String> frames = innermostFirst.stream()
                 .map(frame -> Texts.storable(Texts.printable(frame).replace('‖', '|'), MAX_FRAME))
@@ -98,7 +109,7 @@ public final class StackFrames {
     private static List<Integer> mostUsefulFirst(List<String> frames) {
         List<Integer> unknown = new ArrayList<>();
         for (int i = 0; i < frames.size() && (unknown.isEmpty() || !isEngine(frames.get(i))); i++) {
-            if (!isEngine(frames.get(i)) && !LIBRARY.matcher(frames.get(i)).lookingAt()) {
+            if (isUnknown(frames.get(i))) {
                 unknown.add(i);
             }
         }
@@ -132,6 +143,10 @@ public final class StackFrames {
 
     private static String omitted(int frames) {
         return frames == 0 ? "" : "\n\t... " + frames + " more";
+    }
+
+    private static boolean isUnknown(String frame) {
+        return !isEngine(frame) && !LIBRARY.matcher(frame).lookingAt();
     }
 
     private static boolean isEngine(String frame) {

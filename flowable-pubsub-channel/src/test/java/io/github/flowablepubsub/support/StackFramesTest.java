@@ -93,6 +93,14 @@ class StackFramesTest {
     }
 
     @Test
+    void theApplicationsWrapperReplacesAMissingTrace() {
+        Throwable wrapper = new IllegalStateException(thrownAt());
+        wrapper.setStackTrace(thrownAt(List.of("com.shop.Billing"), ENGINE).getStackTrace());
+
+        assertThat(StackFrames.of(wrapper)).contains("com.shop.Billing");
+    }
+
+    @Test
     void aMockedExceptionHasNoFrames() {
         Throwable mock = new IllegalStateException() {
             @Override

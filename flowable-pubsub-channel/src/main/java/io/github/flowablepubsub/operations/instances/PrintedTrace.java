@@ -1,10 +1,13 @@
 package io.github.flowablepubsub.operations.instances;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.support.StackFrames;
 import io.github.flowablepubsub.support.Texts;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,6 +31,9 @@ final class PrintedTrace {
     private static final Pattern SHARED = Pattern.compile("\\n\\t\\.\\.\\. (\\d{1,9}) more");
 
     private static final int MAX_MESSAGE = 1000;
+
+    /** Bounds the memory for imitated causes, each of which can repeat all frames. */
+    private static final int MAX_CAUSES = 100;
 
     /** The text of each exception of the cause chain, outermost first. */
     private final List<String> chain = new ArrayList<>();
@@ -60,25 +66,23 @@ final class PrintedTrace {
         return new RootCause(exception, null);
     }
 
-    /** Returns the frames that {@link StackFrames} selects, one per line; null if the root cause has none. */
+    /** Returns the frames that {@link StackFrames} selects, one per line; null if there are none. */
     @Nullable
     String selectedFrames() {
-        List<String> outermostFirst = new ArrayList<>();
-        for (String link : chain) {
-            List<String> own = frames(link, "\t");
+        Deque<List<String>> innermostFirst = new ArrayDeque<>();
+        List<String> wrapper = List.of();
+        for (String link : Iterables.limit(chain, MAX_CAUSES)) {
+            List<String> all = new ArrayList<>(frames(link, "\t"));
             Matcher shared = SHARED.matcher(link);
             if (shared.find()) {
-                int kept = Math.min(Integer.parseInt(shared.group(1)), outermostFirst.size());
-                outermostFirst.subList(kept, outermostFirst.size()).clear();
-            } else if (own.isEmpty()) {
-                outermostFirst.clear();
-            } else if (own.stream().noneMatch(frame -> frame.startsWith("org.flowable."))) {
-                // It comes from another thread. The code that waited is in the wrapper or in a suppressed exception.
-                outermostFirst.addAll(Lists.reverse(frames(link, "\t\t")));
+                int first = Math.max(0, wrapper.size() - Integer.parseInt(shared.group(1)));
+                all.addAll(wrapper.subList(first, wrapper.size()));
             }
-            outermostFirst.addAll(Lists.reverse(own));
+            innermostFirst.push(frames(link, "\t\t")); // of its suppressed exceptions
+            innermostFirst.push(all);
+            wrapper = all;
         }
-        String frames = StackFrames.of(Lists.reverse(outermostFirst), StackFrames.MAX_LENGTH);
+        String frames = StackFrames.of(innermostFirst.element(), innermostFirst.stream(), StackFrames.MAX_LENGTH);
         return Strings.emptyToNull(StackFrames.unindented(frames));
     }
 

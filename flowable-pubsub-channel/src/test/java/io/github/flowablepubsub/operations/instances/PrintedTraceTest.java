@@ -48,6 +48,21 @@ class PrintedTraceTest {
     }
 
     @Test
+    void aFailureOfAnotherThreadReachesTheWaitingCode_althoughBothThreadsEndInTheSameFrame() {
+        Throwable root = at(new Exception(), "io.netty.Channel", "java.lang.Thread");
+        Throwable joined = at(new CompletionException(root), STEP, ENGINE, "java.lang.Thread");
+
+        assertThat(select(Throwables.getStackTraceAsString(joined))).containsSubsequence("io.netty", STEP);
+    }
+
+    @Test
+    void theApplicationsWrapperReplacesAMissingTrace() {
+        Throwable wrapper = at(new IllegalStateException(at(new Exception())), STEP, ENGINE);
+
+        assertThat(select(Throwables.getStackTraceAsString(wrapper))).contains(STEP);
+    }
+
+    @Test
     void anExternalWorkersTextHasNoFrames() {
         assertThat(select("")).isNull();
         assertThat(select("Failed\n\tat noon\n\t... 99999999999 more\n\t... 7 more"))
