@@ -184,9 +184,16 @@ final class MessagePaths {
             }
             node = child;
         }
-        return node == null || steps.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Place("/" + String.join("/", steps), false));
+        return node == null || steps.isEmpty() ? Optional.empty() : Optional.of(new Place(shown(steps), false));
+    }
+
+    /** Joins the steps to a path. Masks the name of an XML root element if it may be data. */
+    String shown(List<String> steps) {
+        List<String> shown = new ArrayList<>(steps);
+        if (shown.indexOf(rootElement) == 0 && !IDENTIFIER.matcher(rootElement).matches()) {
+            shown.set(0, PathTree.ANY);
+        }
+        return "/" + String.join("/", shown);
     }
 
     private Optional<String> similar(String name, Map<String, String> names, Tolerance tolerance) {

@@ -136,6 +136,7 @@ class PublisherChangeTest {
             amount:long | 'mapping': {'required': ['amount']} | {'amount': null} | amount is null; fix
             amount:long | 'mapping': {'required': ['amount']} | <o><amount/></o> | amount is null; fix
             amount:long | 'mapping': {'required': ['amount']} | <o><Amount>1</Amount></o> | to ['/*/amount', '/o/Amount']
+            amount:long | 'mapping': {'required': ['amount']} | <DE8937><Amount>1</Amount></DE8937> | to ['/*/amount', '/*/Amount']
             a:long | 'mapping': {'events': {'EVENT': {'required': ['a']}}} | {} | required field a
             a:json | 'mapping': {'required': ['a'], 'lists': ['a']} | {'a': null} | a is null
             a:json | 'mapping': {'required': ['a'], 'lists': ['a']} | {'a': []} | {a=[]}
