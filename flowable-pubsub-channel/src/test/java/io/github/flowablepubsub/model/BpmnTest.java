@@ -41,6 +41,7 @@ class BpmnTest {
 
         assertThat(Bpmn.event(awaitingPaid(new ReceiveTask()))).isEqualTo("paid");
         assertThat(Bpmn.event(awaitingPaid(new UserTask()))).isNull();
+        assertThat(Bpmn.declaredEvent(awaitingPaid(new UserTask()))).isEqualTo("paid");
         assertThat(Bpmn.event(catchEvent)).isNull();
         assertThat(Bpmn.receiver(catchEvent).name()).isEqualTo("payment");
     }

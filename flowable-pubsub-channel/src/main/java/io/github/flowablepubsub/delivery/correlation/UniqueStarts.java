@@ -196,7 +196,7 @@ final class UniqueStarts {
                 ? receivers.cases().awaitedEvents(definitionId)
                 : ProcessDefinitionUtil.getProcess(definitionId).findFlowElementsOfType(FlowElement.class).stream()
                         .filter(element -> !Bpmn.isProcessStart(element))
-                        .map(Bpmn::event);
+                        .map(Bpmn::declaredEvent);
         // An event type with an expression may match: only the instance can evaluate it.
         return awaited.anyMatch(
                 type -> type != null && (type.equals(event.getEventKey()) || Expressions.isExpression(type)));

@@ -113,7 +113,7 @@ final class PubSubProcesses {
                 StoredProcesses.definition(id)
                         .map(ProcessDefinition::getTenantId)
                         .orElse(""),
-                values(process, FlowNode.class, Bpmn::event),
+                values(process, FlowNode.class, Bpmn::declaredEvent),
                 values(process, SendEventServiceTask.class, SendTasks::channelKeys),
                 values(process, CallActivity.class, CallActivity::getCalledElement),
                 values(process, CaseServiceTask.class, CaseServiceTask::getCaseDefinitionKey));

@@ -177,6 +177,16 @@ class ReceiversTest {
     }
 
     @Test
+    void aSecondMessageForAUniqueStartIsKeptIfItsEventStandsOnAnElementThatIgnoresIt() {
+        deployUniqueStart("misplaced", "<userTask id=\"w\">EVENT</userTask>" + Models.flow("before", "w"));
+        done(publish("misplaced", "1"));
+
+        String second = publish("misplaced", "1");
+
+        assertThat(lab.inbox.messageInState(second, "WAITING").reason()).isEqualTo("NO_MATCH");
+    }
+
+    @Test
     void aBufferedMessageForAUniqueStartStartsANewInstanceWhenTheRunningInstanceEnds() {
         deployUniqueStart(
                 "futile",
