@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.jspecify.annotations.Nullable;
 import org.openqa.selenium.By;
-import org.openqa.selenium.ElementClickInterceptedException;
+import org.openqa.selenium.ElementNotInteractableException;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
@@ -52,8 +52,8 @@ public final class Browser implements AutoCloseable {
     private Browser(ChromeDriver driver) {
         this.driver = driver;
         this.wait = new WebDriverWait(driver, PATIENCE, Duration.ofMillis(50));
-        // A dialog covers the page until its change is answered.
-        wait.ignoring(StaleElementReferenceException.class, ElementClickInterceptedException.class);
+        // A dialog covers the page until its change is answered, and a refresh may redraw the focused element.
+        wait.ignoring(StaleElementReferenceException.class, ElementNotInteractableException.class);
     }
 
     /** Returns whether Chromium and its driver are installed. */
