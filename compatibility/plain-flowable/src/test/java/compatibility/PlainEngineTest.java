@@ -11,6 +11,7 @@ import io.github.flowablepubsub.server.PubSubServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.ibatis.datasource.unpooled.UnpooledDataSource;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.impl.cfg.StandaloneInMemProcessEngineConfiguration;
@@ -30,6 +31,9 @@ class PlainEngineTest {
                 ClassNotFoundException.class, () -> Class.forName("org.springframework.transaction.TransactionStatus"));
         var configuration = new StandaloneInMemProcessEngineConfiguration();
         configuration.setTransactionsExternallyManaged(true);
+        // Without a pool, each connection begins in auto-commit mode, whatever an earlier user has set.
+        configuration.setDataSource(
+                new UnpooledDataSource("org.h2.Driver", "jdbc:h2:mem:external;DB_CLOSE_DELAY=-1", "sa", ""));
         deliverOn(configuration);
     }
 
