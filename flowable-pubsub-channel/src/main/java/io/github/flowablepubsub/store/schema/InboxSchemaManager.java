@@ -41,7 +41,7 @@ public final class InboxSchemaManager extends AbstractSqlScriptBasedDbSchemaMana
     static final int VERSION = 4;
 
     /** The number of the latest additive schema change that this jar needs. */
-    static final int REVISION = 3;
+    static final int REVISION = 4;
 
     private static final String COMPONENT = "pubsub";
     private static final String UPGRADE = "upgrade";

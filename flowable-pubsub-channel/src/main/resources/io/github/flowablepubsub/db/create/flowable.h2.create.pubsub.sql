@@ -34,7 +34,9 @@ create table FLW_PUBSUB_INBOX (
     ORIGINAL_ATTRIBUTES_ character large object,
     ORIGINAL_HASH_ varchar_casesensitive(64),
     ORIGINAL_DEDUP_KEY_ varchar_casesensitive(255),
-    RECHECK_ varchar_casesensitive(16)
+    RECHECK_ varchar_casesensitive(16),
+    MATCH_KEY_ varchar_casesensitive(255),
+    YIELDS_TO_ bigint
 );
 create unique index FLW_PUBSUB_INBOX_MESSAGE on FLW_PUBSUB_INBOX (CHANNEL_KEY_, CHANNEL_TENANT_ID_, MESSAGE_ID_);
 create index FLW_PUBSUB_INBOX_LANE on FLW_PUBSUB_INBOX
@@ -45,6 +47,8 @@ create index FLW_PUBSUB_INBOX_WALK on FLW_PUBSUB_INBOX (STATE_, REASON_, ID_);
 create index FLW_PUBSUB_INBOX_DUE on FLW_PUBSUB_INBOX
     (CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_);
 create index FLW_PUBSUB_INBOX_STATE on FLW_PUBSUB_INBOX (STATE_, ID_);
+create index FLW_PUBSUB_INBOX_MATCH on FLW_PUBSUB_INBOX (MATCH_KEY_, EVENT_KEY_, STATE_, PUBLISHED_AT_);
+create index FLW_PUBSUB_INBOX_YIELDS on FLW_PUBSUB_INBOX (YIELDS_TO_);
 create index FLW_PUBSUB_INBOX_KEY on FLW_PUBSUB_INBOX (CORRELATION_KEY_, ID_);
 create index FLW_PUBSUB_INBOX_INSTANCE on FLW_PUBSUB_INBOX (INSTANCE_ID_);
 create index FLW_PUBSUB_INBOX_DONE on FLW_PUBSUB_INBOX
@@ -69,6 +73,15 @@ create index if not exists FLW_PUBSUB_AUDIT_ROW on FLW_PUBSUB_AUDIT (INBOX_ID_);
 create index if not exists FLW_PUBSUB_AUDIT_MESSAGE on FLW_PUBSUB_AUDIT (MESSAGE_ID_);
 create index if not exists FLW_PUBSUB_AUDIT_KEY on FLW_PUBSUB_AUDIT (CORRELATION_KEY_);
 create index if not exists FLW_PUBSUB_AUDIT_INSTANCE on FLW_PUBSUB_AUDIT (INSTANCE_ID_);
+
+create table if not exists FLW_PUBSUB_WATERMARK (
+    CHANNEL_KEY_ varchar_casesensitive(255) not null,
+    CHANNEL_TENANT_ID_ varchar_casesensitive(255) default '' not null,
+    NODE_ varchar_casesensitive(64) not null,
+    STORED_UNTIL_ bigint not null,
+    RECORDED_AT_ bigint not null,
+    primary key (CHANNEL_KEY_, CHANNEL_TENANT_ID_, NODE_)
+);
 
 create table if not exists FLW_PUBSUB_PAUSE (
     CHANNEL_KEY_ varchar_casesensitive(255) not null,
@@ -106,4 +119,4 @@ create index FLW_PUBSUB_MATCH_KEY_CONF on FLW_PUBSUB_MATCH_KEY (EVENT_KEY_, CONF
 
 insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.version', '4', 1);
 delete from ACT_GE_PROPERTY where NAME_ = 'pubsub.schema.revision';
-insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '3', 1);
+insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '4', 1);

@@ -1,5 +1,5 @@
 delete from ACT_GE_PROPERTY where NAME_ = 'pubsub.schema.revision';
-insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '3', 1);
+insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '4', 1);
 insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.version', '4', 1)
     on duplicate key update VALUE_ = VALUES(VALUE_);
 
@@ -45,6 +45,15 @@ create table if not exists FLW_PUBSUB_AUDIT (
     index FLW_PUBSUB_AUDIT_MESSAGE (MESSAGE_ID_),
     index FLW_PUBSUB_AUDIT_KEY (CORRELATION_KEY_),
     index FLW_PUBSUB_AUDIT_INSTANCE (INSTANCE_ID_)
+) engine=InnoDB default charset=utf8mb4 collate=utf8mb4_bin;
+
+create table if not exists FLW_PUBSUB_WATERMARK (
+    CHANNEL_KEY_ varchar(255) not null,
+    CHANNEL_TENANT_ID_ varchar(255) default '' not null,
+    NODE_ varchar(64) not null,
+    STORED_UNTIL_ bigint not null,
+    RECORDED_AT_ bigint not null,
+    primary key (CHANNEL_KEY_, CHANNEL_TENANT_ID_, NODE_)
 ) engine=InnoDB default charset=utf8mb4 collate=utf8mb4_bin;
 
 create table if not exists FLW_PUBSUB_PAUSE (
@@ -94,12 +103,16 @@ create table FLW_PUBSUB_INBOX (
     ORIGINAL_HASH_ varchar(64),
     ORIGINAL_DEDUP_KEY_ varchar(255),
     RECHECK_ varchar(16),
+    MATCH_KEY_ varchar(255),
+    YIELDS_TO_ bigint,
     unique index FLW_PUBSUB_INBOX_MESSAGE (CHANNEL_KEY_, CHANNEL_TENANT_ID_, MESSAGE_ID_),
     index FLW_PUBSUB_INBOX_LANE (CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, PUBLISHED_AT_, ID_),
     index FLW_PUBSUB_INBOX_WAIT (CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, ORDER_KEY_, EVENT_KEY_, PUBLISHED_AT_, ID_),
     index FLW_PUBSUB_INBOX_WALK (STATE_, REASON_, ID_),
     index FLW_PUBSUB_INBOX_DUE (CHANNEL_KEY_, CHANNEL_TENANT_ID_, STATE_, NEXT_ATTEMPT_),
     index FLW_PUBSUB_INBOX_STATE (STATE_, ID_),
+    index FLW_PUBSUB_INBOX_MATCH (MATCH_KEY_, EVENT_KEY_, STATE_, PUBLISHED_AT_),
+    index FLW_PUBSUB_INBOX_YIELDS (YIELDS_TO_),
     index FLW_PUBSUB_INBOX_KEY (CORRELATION_KEY_, ID_),
     index FLW_PUBSUB_INBOX_INSTANCE (INSTANCE_ID_),
     index FLW_PUBSUB_INBOX_DONE (CHANNEL_KEY_, CHANNEL_TENANT_ID_, CLEARED_, FINISHED_AT_)

@@ -34,7 +34,9 @@ create table FLW_PUBSUB_INBOX (
     ORIGINAL_ATTRIBUTES_ text,
     ORIGINAL_HASH_ varchar(64),
     ORIGINAL_DEDUP_KEY_ varchar(255),
-    RECHECK_ varchar(16)
+    RECHECK_ varchar(16),
+    MATCH_KEY_ varchar(255),
+    YIELDS_TO_ bigint
 );
 create unique index FLW_PUBSUB_INBOX_MESSAGE on FLW_PUBSUB_INBOX (CHANNEL_KEY_, CHANNEL_TENANT_ID_, MESSAGE_ID_);
 create index FLW_PUBSUB_INBOX_LANE on FLW_PUBSUB_INBOX
@@ -52,6 +54,9 @@ create index FLW_PUBSUB_INBOX_STATE on FLW_PUBSUB_INBOX (ID_) where STATE_ = 'PA
 create index FLW_PUBSUB_INBOX_PARKED on FLW_PUBSUB_INBOX
     (CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_, PUBLISHED_AT_, ID_)
     where STATE_ = 'PARKED' and ORDER_KEY_ is not null;
+create index FLW_PUBSUB_INBOX_MATCH on FLW_PUBSUB_INBOX
+    (MATCH_KEY_, EVENT_KEY_, PUBLISHED_AT_) where STATE_ in ('OPEN', 'WAITING', 'PARKED') and MATCH_KEY_ is not null;
+create index FLW_PUBSUB_INBOX_YIELDS on FLW_PUBSUB_INBOX (YIELDS_TO_) where YIELDS_TO_ is not null;
 create index FLW_PUBSUB_INBOX_KEY on FLW_PUBSUB_INBOX (CORRELATION_KEY_, ID_);
 create index FLW_PUBSUB_INBOX_INSTANCE on FLW_PUBSUB_INBOX (INSTANCE_ID_) where INSTANCE_ID_ is not null;
 create index FLW_PUBSUB_INBOX_DONE on FLW_PUBSUB_INBOX
@@ -76,6 +81,15 @@ create index if not exists FLW_PUBSUB_AUDIT_ROW on FLW_PUBSUB_AUDIT (INBOX_ID_);
 create index if not exists FLW_PUBSUB_AUDIT_MESSAGE on FLW_PUBSUB_AUDIT (MESSAGE_ID_);
 create index if not exists FLW_PUBSUB_AUDIT_KEY on FLW_PUBSUB_AUDIT (CORRELATION_KEY_);
 create index if not exists FLW_PUBSUB_AUDIT_INSTANCE on FLW_PUBSUB_AUDIT (INSTANCE_ID_);
+
+create table if not exists FLW_PUBSUB_WATERMARK (
+    CHANNEL_KEY_ varchar(255) not null,
+    CHANNEL_TENANT_ID_ varchar(255) default '' not null,
+    NODE_ varchar(64) not null,
+    STORED_UNTIL_ bigint not null,
+    RECORDED_AT_ bigint not null,
+    primary key (CHANNEL_KEY_, CHANNEL_TENANT_ID_, NODE_)
+);
 
 create table if not exists FLW_PUBSUB_PAUSE (
     CHANNEL_KEY_ varchar(255) not null,
@@ -113,4 +127,4 @@ create index FLW_PUBSUB_MATCH_KEY_CONF on FLW_PUBSUB_MATCH_KEY (EVENT_KEY_, CONF
 
 insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.version', '4', 1);
 delete from ACT_GE_PROPERTY where NAME_ = 'pubsub.schema.revision';
-insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '3', 1);
+insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '4', 1);

@@ -1,0 +1,15 @@
+create table if not exists FLW_PUBSUB_WATERMARK (
+    CHANNEL_KEY_ varchar_casesensitive(255) not null,
+    CHANNEL_TENANT_ID_ varchar_casesensitive(255) default '' not null,
+    NODE_ varchar_casesensitive(64) not null,
+    STORED_UNTIL_ bigint not null,
+    RECORDED_AT_ bigint not null,
+    primary key (CHANNEL_KEY_, CHANNEL_TENANT_ID_, NODE_)
+);
+
+alter table FLW_PUBSUB_INBOX add column if not exists MATCH_KEY_ varchar_casesensitive(255);
+alter table FLW_PUBSUB_INBOX add column if not exists YIELDS_TO_ bigint;
+create index if not exists FLW_PUBSUB_INBOX_MATCH on FLW_PUBSUB_INBOX (MATCH_KEY_, EVENT_KEY_, STATE_, PUBLISHED_AT_);
+create index if not exists FLW_PUBSUB_INBOX_YIELDS on FLW_PUBSUB_INBOX (YIELDS_TO_);
+
+update ACT_GE_PROPERTY set VALUE_ = '4' where NAME_ = 'pubsub.schema.revision';
