@@ -19,6 +19,7 @@ import io.github.flowablepubsub.store.CopyRule;
 import io.github.flowablepubsub.store.EnteredMessages;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.KeyedMessage;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.MessageUpdates;
 import io.github.flowablepubsub.store.RowChange;
@@ -117,8 +118,11 @@ public final class Rekeying {
             return unchanged;
         }
         NewMessage keyed = read.row(channel.id(), message, row.content(), null, null);
+        KeyedMessage matched = new KeyedMessage(keyed, read.matchKeys());
+        boolean otherMatchKey = row.matchKey() != null && !row.matchKey().equals(matched.matchKey());
         boolean outdated = improves(row, read)
-                || (read.reading() instanceof ReadResult.Events && updates.hasOutdatedKey(session, row, keyed));
+                || (read.reading() instanceof ReadResult.Events
+                        && (otherMatchKey || updates.hasOutdatedKey(session, row, keyed)));
         if (!outdated) {
             return unchanged;
         }
@@ -127,7 +131,7 @@ public final class Rekeying {
         if (!read.hasKeysOf(again)) {
             return again.reading() instanceof ReadResult.Unreadable ? withoutNewKeys(again.reading()) : unchanged;
         }
-        MessageStore.Deduplicated result = updates.rekey(session, row, keyed, KeyReader.keyPolicy(channel));
+        MessageStore.Deduplicated result = updates.rekey(session, row, matched, KeyReader.keyPolicy(channel));
         RowChange rejection = result.rejection();
         if (rejection != null) {
             return new Rejected(rejection);

@@ -49,7 +49,7 @@ public interface InboxMapper {
      */
     int rekey(long id, NewMessage message);
 
-    int insert(@Param("many") List<NewMessage> messages);
+    int insert(@Param("many") List<KeyedMessage> messages);
 
     /** Locks the rows with these message ids, skipping those that are locked elsewhere. */
     List<Locked> lockMessages(ChannelId channel, @Param("many") Collection<String> messageIds);
@@ -282,7 +282,11 @@ public interface InboxMapper {
     /** Records which event subscriptions a waiting row would match; see {@link MatchKeys}. */
     int addMatchKeys(long id, String eventKey, Collection<String> configurations);
 
+    /** Removes the rows' {@link MatchKeys}, and the part keys of {@link KeyedMessage}. */
     int removeMatchKeys(Collection<Long> ids);
+
+    /** Removes only a row's {@link MatchKeys}. */
+    int removeWakeUpKeys(long id);
 
     /**
      * Finds a page of the waiting rows that a new event subscription matches, by their {@link MatchKeys}. Skips

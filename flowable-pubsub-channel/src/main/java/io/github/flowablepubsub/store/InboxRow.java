@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *     see {@link #incoming}
  * @param hasError whether {@code LAST_ERROR_} is set: the row was attempted before, or stored without its keys
  * @param recheck what each attempt checks before the delivery; null for an ordinary message
+ * @param matchKey see {@link KeyedMessage#matchKey}; null if an earlier release stored the row
  * @param successor the id of the lane's next open row if that row has no due time; 0 if that row has a due time; null
  *     if the lane has no other open row
  */
@@ -65,7 +66,8 @@ public record InboxRow(
         Long bodyBytes,
         @Nullable String dedupKey,
         Boolean hasError,
-        @Nullable Recheck recheck) {
+        @Nullable Recheck recheck,
+        @Nullable String matchKey) {
 
     /** The largest body, in bytes, that is read together with its row. {@code InboxMapper.xml} repeats the number. */
     public static final int SMALL_BODY = 256 * 1024;
@@ -168,6 +170,11 @@ public record InboxRow(
      */
     public boolean mayHaveWaited() {
         return !isNewOrReopened() || waitingSince != null || reason != null;
+    }
+
+    /** Returns whether the correlation key has several values, so that the row has {@link KeyedMessage#partKeys}. */
+    boolean mayHavePartKeys() {
+        return correlationKey != null && correlationKey.contains("=");
     }
 
     /**

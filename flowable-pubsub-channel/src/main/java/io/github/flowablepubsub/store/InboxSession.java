@@ -81,6 +81,10 @@ public final class InboxSession {
         return session.getCustomMapper(ProgressMapper.class);
     }
 
+    public OrderMapper order() {
+        return session.getCustomMapper(OrderMapper.class);
+    }
+
     public TimerMapper timers() {
         return session.getCustomMapper(TimerMapper.class);
     }
@@ -188,6 +192,9 @@ public final class InboxSession {
             inbox().schedule(successor);
         }
         int attempts = row.attemptsAfter(change);
+        if (isFinished(change) && !row.mayHaveWaited() && row.mayHavePartKeys()) {
+            inbox().removeMatchKeys(List.of(row.id()));
+        }
         return change(row.seen(), row.lane(), row.eventKey(), row.mayHaveWaited(), attempts, change, null);
     }
 
@@ -228,8 +235,10 @@ public final class InboxSession {
         if (updated != 1) {
             return false;
         }
-        if (mayHaveWaited) {
+        if (mayHaveWaited && isFinished(change)) {
             inbox().removeMatchKeys(List.of(seen.id()));
+        } else if (mayHaveWaited) {
+            inbox().removeWakeUpKeys(seen.id());
         }
         MatchKeys awaited = change.awaited();
         if (awaited != null) {
@@ -244,6 +253,19 @@ public final class InboxSession {
             notifyParkedListener(seen.id(), parked);
         }
         return true;
+    }
+
+    private static boolean isFinished(RowChange change) {
+        return change.state() == MessageState.DONE || change.state() == MessageState.DISCARDED;
+    }
+
+    /** Replaces the keys by which {@link OrderMapper#older} finds a row. */
+    public void setMatchKeys(long row, List<String> keys) {
+        order().setMatchKey(row, KeyedMessage.matchKeyOf(keys));
+        order().removePartKeys(row);
+        if (keys.size() > 1) {
+            order().addPartKeys(row, keys.subList(1, keys.size()));
+        }
     }
 
     /**

@@ -88,6 +88,7 @@ public final class InboxTransactions {
             configuration.getTypeHandlerRegistry().register(OffsetDateTime.class, numeric, new MicrosTypeHandler());
         }
         for (Class<?> mapper : List.of(
+                OrderMapper.class,
                 InboxMapper.class,
                 OperatorMapper.class,
                 CleanupMapper.class,

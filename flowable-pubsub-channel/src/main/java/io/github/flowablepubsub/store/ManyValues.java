@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A MyBatis language driver for statements with a collection parameter named {@code many}. An insert repeats its
- * {@code values} tuple for each element, whose properties must have the same types as in {@link NewMessage}. A query
+ * {@code values} tuple for each element, whose properties must have the same types as in {@link NewMessage}, unless it is a
+ * {@link KeyedMessage}. A query
  * repeats the placeholder {@code many} for each distinct element. This driver replaces {@code foreach}, which parses
  * all placeholders on each call and took half of the time spent on storing messages.
  */
@@ -36,8 +37,8 @@ public final class ManyValues extends XMLLanguageDriver {
 
     @Override
     public SqlSource createSqlSource(Configuration configuration, XNode script, @Nullable Class<?> parameterType) {
-        BoundSql one =
-                super.createSqlSource(configuration, script, NewMessage.class).getBoundSql(null);
+        Class<?> element = parameterType == KeyedMessage.class ? parameterType : NewMessage.class;
+        BoundSql one = super.createSqlSource(configuration, script, element).getBoundSql(null);
         boolean insert = script.getName().equals("insert");
         String sql = one.getSql();
         int start = insert ? sql.indexOf("(", sql.indexOf("values")) : placeholderOfMany(one);

@@ -1,10 +1,12 @@
 package io.github.flowablepubsub.store;
 
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ErrorText;
+import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -15,8 +17,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -115,7 +119,7 @@ public final class MessageStore {
      * @throws RuntimeException if nothing was stored: the database failed, one message can't be stored, or another node
      *     stored one of them concurrently. A retry resolves the last case.
      */
-    public Deduplicated store(ChannelId channel, List<NewMessage> messages, KeyPolicy policy) {
+    public Deduplicated storeKeyed(ChannelId channel, List<KeyedMessage> messages, KeyPolicy policy) {
         AtomicBoolean commitsHooks = new AtomicBoolean();
         try {
             return transactions.call(session -> {
@@ -128,6 +132,15 @@ public final class MessageStore {
             // with JPA.
             throw commitsHooks.get() ? new HookFailedException("StoreHook, or the commit of its changes,", e) : e;
         }
+    }
+
+    /** Stores messages like {@link #storeKeyed}, if no wait is known to take them. */
+    public Deduplicated store(ChannelId channel, List<NewMessage> messages, KeyPolicy policy) {
+        return storeKeyed(channel, withoutKeys(messages), policy);
+    }
+
+    private static List<KeyedMessage> withoutKeys(List<NewMessage> messages) {
+        return messages.stream().map(each -> new KeyedMessage(each, List.of())).toList();
     }
 
     /**
@@ -151,12 +164,20 @@ public final class MessageStore {
     }
 
     /** Stores the new messages of one channel and creates their lanes, within a running transaction. */
-    public Deduplicated store(InboxSession session, ChannelId channel, List<NewMessage> messages, KeyPolicy policy) {
-        Deduplicated result = deduplicate(session, channel, messages, policy);
+    public Deduplicated store(InboxSession session, ChannelId channel, List<KeyedMessage> messages, KeyPolicy policy) {
+        // Deduplication may give a message another id, but keeps its content.
+        IdentityHashMap<InboxContent, List<String>> keys = new IdentityHashMap<>();
+        messages.forEach(each -> keys.put(each.message().content(), each.keys()));
+        Deduplicated result = deduplicate(
+                session, channel, messages.stream().map(KeyedMessage::message).toList(), policy);
         List<NewMessage> fresh = result.fresh();
         if (!fresh.isEmpty()) {
             createLanes(session, channel, fresh);
-            insert(session, fresh);
+            insertKeyed(
+                    session,
+                    fresh.stream()
+                            .map(each -> new KeyedMessage(each, Objects.requireNonNull(keys.get(each.content()))))
+                            .toList());
         }
         Set<String> parked = ids(fresh.stream()
                 .filter(message -> message.state() == MessageState.PARKED)
@@ -169,10 +190,20 @@ public final class MessageStore {
         return result;
     }
 
-    /** Inserts rows within a running transaction, and calls the application's hooks. */
+    /** Inserts rows that the running transaction also finishes, and calls the application's hooks. */
     public void insert(InboxSession session, List<NewMessage> fresh) {
+        insertKeyed(session, withoutKeys(fresh));
+    }
+
+    private void insertKeyed(InboxSession session, List<KeyedMessage> fresh) {
         session.inbox().insert(fresh);
-        HookCalls.storing(hooks, session, fresh);
+        List<OrderMapper.PartKey> parts = fresh.stream()
+                .filter(each -> each.message().state() != MessageState.DISCARDED)
+                .flatMap(each -> each.partKeys().stream().map(key -> new OrderMapper.PartKey(each.message(), key)))
+                .toList();
+        Lists.partition(parts, 2 * MAX_BATCH).forEach(some -> session.order().addPartKeysOfNew(some));
+        HookCalls.storing(
+                hooks, session, fresh.stream().map(KeyedMessage::message).toList());
     }
 
     private static Set<String> ids(List<NewMessage> messages) {

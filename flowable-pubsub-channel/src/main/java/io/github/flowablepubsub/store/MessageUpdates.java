@@ -55,7 +55,8 @@ public final class MessageUpdates {
      *
      * @return the message with its new keys, or the id of the message that it duplicates
      */
-    public Deduplicated rekey(InboxSession session, InboxRow row, NewMessage message, KeyPolicy policy) {
+    public Deduplicated rekey(InboxSession session, InboxRow row, KeyedMessage read, KeyPolicy policy) {
+        NewMessage message = read.message();
         Deduplicated result;
         if (lacksKey(row, message)) {
             release(session, message, row.id(), row.dedupKey());
@@ -63,7 +64,7 @@ public final class MessageUpdates {
         } else {
             result = Deduplicated.of(holdsKey(row, message) ? message : withKey(message, null));
         }
-        result.fresh().forEach(keyed -> move(session, row.id(), row.lane(), row.eventKey(), keyed));
+        result.fresh().forEach(keyed -> move(session, row.id(), row.lane(), row.eventKey(), keyed, read.keys()));
         return result;
     }
 
@@ -81,7 +82,8 @@ public final class MessageUpdates {
      *
      * @return the message with its new keys, or the id of the message that it duplicates
      */
-    public Deduplicated edit(InboxSession session, InboxMessage row, NewMessage edited, KeyPolicy policy) {
+    public Deduplicated edit(InboxSession session, InboxMessage row, KeyedMessage read, KeyPolicy policy) {
+        NewMessage edited = read.message();
         ActionMapper actions = session.actions();
         actions.keepOriginal(
                 row.id(),
@@ -118,7 +120,7 @@ public final class MessageUpdates {
         NewMessage keyed = result.fresh().isEmpty()
                 ? withKey(edited, keepsKey ? wanted : null)
                 : result.fresh().get(0);
-        move(session, row.id(), row.lane(), row.eventKey(), keyed);
+        move(session, row.id(), row.lane(), row.eventKey(), keyed, read.keys());
         return result;
     }
 
@@ -130,9 +132,16 @@ public final class MessageUpdates {
      * Writes a row's new event, correlation, order and deduplication keys. If the row's lane or event changes, the next
      * message that the row was holding back becomes due.
      */
-    private static void move(InboxSession session, long id, Lane from, @Nullable String fromEvent, NewMessage keyed) {
+    private static void move(
+            InboxSession session,
+            long id,
+            Lane from,
+            @Nullable String fromEvent,
+            NewMessage keyed,
+            List<String> matchKeys) {
         MessageStore.createLanes(session, keyed.channel(), List.of(keyed));
         session.inbox().rekey(id, keyed);
+        session.setMatchKeys(id, matchKeys);
         if (fromEvent != null && !(from.equals(keyed.lane()) && fromEvent.equals(keyed.eventKey()))) {
             session.openHeldBack(from, fromEvent);
         }

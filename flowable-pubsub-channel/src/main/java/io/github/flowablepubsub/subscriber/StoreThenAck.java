@@ -10,6 +10,7 @@ import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.store.DatabaseAdvice;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.HookFailedException;
+import io.github.flowablepubsub.store.KeyedMessage;
 import io.github.flowablepubsub.store.LostRaces;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.MessageStore.Deduplicated;
@@ -346,8 +347,11 @@ final class StoreThenAck extends MessageIntake {
     }
 
     private void commitAndAck(RegisteredChannel current, List<Item> items) {
-        List<NewMessage> rows = items.stream().map(Item::row).toList();
-        Deduplicated result = LostRaces.retry(() -> context.store().store(channel, rows, KeyReader.keyPolicy(current)));
+        List<KeyedMessage> rows = items.stream()
+                .map(item -> new KeyedMessage(item.row(), item.received().keys().matchKeys()))
+                .toList();
+        Deduplicated result =
+                LostRaces.retry(() -> context.store().storeKeyed(channel, rows, KeyReader.keyPolicy(current)));
         ack(items.stream().map(Item::received).toList(), result);
         relay.accept(result.fresh().stream().map(NewMessage::lane).distinct().toList());
         committed(result);

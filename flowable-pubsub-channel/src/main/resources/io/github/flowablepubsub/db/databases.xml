@@ -120,11 +120,29 @@
             <property name="index" value="DUE"/><property name="predicate" value="STATE_ in ('OPEN', 'WAITING') and NEXT_ATTEMPT_ is not null"/>
         </include>
     </sql>
+    <sql id="byMatchKey">
+        <include refid="pubsub.indexed">
+            <property name="index" value="MATCH"/>
+            <property name="predicate" value="STATE_ in ('OPEN', 'WAITING', 'PARKED') and MATCH_KEY_ is not null"/>
+        </include>
+    </sql>
+    <sql id="withoutMatchKey">
+        <include refid="pubsub.indexed">
+            <property name="index" value="MATCH"/>
+            <property name="predicate" value="STATE_ in ('OPEN', 'WAITING', 'PARKED') and MATCH_KEY_ is null"/>
+        </include>
+    </sql>
     <sql id="byFinishTime">
         <include refid="pubsub.indexed">
             <property name="index" value="DONE"/><property name="predicate" value="FINISHED_AT_ is not null"/>
         </include>
     </sql>
+
+    <!-- The match keys "k" by their value, and the inbox by its message ids, for a lookup in a subquery. -->
+    <sql id="byMatchKeyOfTable">${prefix}FLW_PUBSUB_MATCH_KEY k</sql>
+    <sql id="byMatchKeyOfTable" databaseId="mysql">${prefix}FLW_PUBSUB_MATCH_KEY k force index (FLW_PUBSUB_MATCH_KEY_CONF)</sql>
+    <sql id="byMessageId">${prefix}FLW_PUBSUB_INBOX</sql>
+    <sql id="byMessageId" databaseId="mysql">${prefix}FLW_PUBSUB_INBOX force index (FLW_PUBSUB_INBOX_MESSAGE)</sql>
 
     <!--
         The rows "r" of a "table" that meet the condition "scope", and whose "column" has one of the values "many" (see

@@ -11,22 +11,23 @@
         from <include refid="pubsub.messagesById"><property name="columns" value="MESSAGE_ID_, PUBLISHED_AT_"/></include>
     </select>
 
-    <insert id="insert" lang="io.github.flowablepubsub.store.ManyValues">
+    <insert id="insert" parameterType="io.github.flowablepubsub.store.KeyedMessage" lang="io.github.flowablepubsub.store.ManyValues">
         <include refid="pubsub.insert"/> into ${prefix}FLW_PUBSUB_INBOX (
             CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_,
             ATTEMPTS_, NEXT_ATTEMPT_, PAYLOAD_, PAYLOAD_BYTES_, ATTRIBUTES_, ORDERING_KEY_, PUBLISHED_AT_, RECEIVED_AT_,
-            DUPLICATES_, STATE_, REASON_, LAST_ERROR_, DEDUP_KEY_, FINISHED_AT_, RECHECK_)
-        values (#{channel.key}, #{channel.tenantId}, #{tenantId}, #{messageId}, #{bodyHash}, #{eventKey,jdbcType=VARCHAR},
-            #{correlationKey,jdbcType=VARCHAR}, #{orderKey},
-            case when #{state} = 'DISCARDED' then 1 else 0 end,
-            current_timestamp(6), #{content.text,jdbcType=VARCHAR}, #{content.bytes,javaType=_byte[],jdbcType=BINARY},
-            #{content.attributes}, #{orderingKey,jdbcType=VARCHAR},
-            <include refid="pubsub.instant"><property name="parameter" value="publishedAt"/></include>, current_timestamp(6),
-            0, #{state}, #{reason,jdbcType=VARCHAR},
-            #{error,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForError}, #{dedupKey,jdbcType=VARCHAR},
-            case when #{state} = 'DISCARDED' then current_timestamp(6) end,
-            case when #{state} = 'OPEN'
-                and #{error,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForError} &lt;&gt; '' then 'KEYS' end)
+            DUPLICATES_, STATE_, REASON_, LAST_ERROR_, DEDUP_KEY_, MATCH_KEY_, FINISHED_AT_, RECHECK_)
+        values (#{message.channel.key}, #{message.channel.tenantId}, #{message.tenantId}, #{message.messageId}, #{message.bodyHash}, #{message.eventKey,jdbcType=VARCHAR},
+            #{message.correlationKey,jdbcType=VARCHAR}, #{message.orderKey},
+            case when #{message.state} = 'DISCARDED' then 1 else 0 end,
+            current_timestamp(6), #{message.content.text,jdbcType=VARCHAR}, #{message.content.bytes,javaType=_byte[],jdbcType=BINARY},
+            #{message.content.attributes}, #{message.orderingKey,jdbcType=VARCHAR},
+            <include refid="pubsub.instant"><property name="parameter" value="message.publishedAt"/></include>, current_timestamp(6),
+            0, #{message.state}, #{message.reason,jdbcType=VARCHAR},
+            #{message.error,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForError}, #{message.dedupKey,jdbcType=VARCHAR},
+            #{matchKey},
+            case when #{message.state} = 'DISCARDED' then current_timestamp(6) end,
+            case when #{message.state} = 'OPEN'
+                and #{message.error,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForError} &lt;&gt; '' then 'KEYS' end)
     </insert>
 
     <!--
@@ -280,7 +281,7 @@
                 limit 1) SUCCESSOR_,
             <include refid="pubsub.timestamp"><property name="column" value="current_timestamp(6)"/></include> NOW_,
             <include refid="bodyBytes"/>, r.DEDUP_KEY_, case when r.LAST_ERROR_ is null then 0 else 1 end HAS_ERROR_,
-            <include refid="recheck"/> RECHECK_
+            <include refid="recheck"/> RECHECK_, r.MATCH_KEY_
     </sql>
 
     <!-- Returns no row for a paused channel, so a pause takes effect on every node as soon as it commits. -->
@@ -441,6 +442,11 @@
     <delete id="removeMatchKeys">
         delete from ${prefix}FLW_PUBSUB_MATCH_KEY where INBOX_ID_ in
         <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </delete>
+
+    <delete id="removeWakeUpKeys">
+        delete from ${prefix}FLW_PUBSUB_MATCH_KEY
+        where INBOX_ID_ = #{id} and concat(EVENT_KEY_, '') &lt;&gt; <include refid="io.github.flowablepubsub.store.OrderMapper.part"/>
     </delete>
 
     <!--

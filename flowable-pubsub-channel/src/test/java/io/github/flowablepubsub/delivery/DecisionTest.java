@@ -97,7 +97,8 @@ class DecisionTest {
                 0L,
                 null,
                 false,
-                null);
+                null,
+                "-");
     }
 
     static Stream<Arguments> ends() {

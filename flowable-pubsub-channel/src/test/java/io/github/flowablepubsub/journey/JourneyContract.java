@@ -2,12 +2,20 @@ package io.github.flowablepubsub.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.lab.Rivals;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.OlderMessage;
+import io.github.flowablepubsub.store.OrderMapper;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +113,65 @@ abstract class JourneyContract {
                 .replace(
                         "</extensionElements>",
                         "<flowable:eventOutParameter source=\"text\" target=\"text\"/></extensionElements>");
+    }
+
+    @Test
+    void olderMessagesAreFoundByEachKindOfKey() {
+        Rivals event = new Rivals(lab(), "byEvent").withEvents();
+        assertFoundForItsInstance(event, "{\"auftragId\": \"1\"}", event.start("1"), event.start("2"));
+
+        Rivals part = new Rivals(lab(), "byPart");
+        part.channel(part.pay, Rivals.ORDER + "," + Rivals.parameter("part", "integer"), "{}", "")
+                .channel(part.cancel)
+                .gateway(Models.catchEvent("payment", part.pay));
+        assertFoundForItsInstance(part, "{\"auftragId\": \"1\", \"part\": 3}", part.start("1"), part.start("2"));
+
+        Rivals key = new Rivals(lab(), "byKey").withBpmnMessage("string", "\"businessKey\": true");
+        assertFoundForItsInstance(key, "{\"value\": \"Ä1\"}", key.start("Ä1"), key.start("Ä2"));
+
+        String longText = "ä".repeat(300);
+        for (List<?> values : List.of(
+                List.of("string", "\"1" + longText + "\"", "1" + longText, "2" + longText),
+                List.of("long", "-7", -7L, 7L),
+                List.of("double", "4711.5", 4711.5, 4712.5))) {
+            Rivals variable = new Rivals(lab(), "by" + values.get(0))
+                    .withBpmnMessage((String) values.get(0), "\"variable\": \"value\"");
+            assertFoundForItsInstance(
+                    variable,
+                    "{\"value\": " + values.get(1) + "}",
+                    variable.start("1", values.get(2)),
+                    variable.start("2", values.get(3)));
+        }
+    }
+
+    private void assertFoundForItsInstance(Rivals orders, String payment, String instance, String other) {
+        orders.pause(orders.pay);
+        InboxTable.Row row = lab().inbox.messageInState(lab().publish(orders.pay, payment), "OPEN");
+        OffsetDateTime now = OffsetDateTime.now(ZoneOffset.UTC);
+
+        assertThat(olderRows(instance, now)).as(orders.name).containsExactly(row.id());
+        assertThat(olderRows(instance, now.minusHours(1))).as(orders.name).isEmpty();
+        assertThat(olderRows(other, now)).as(orders.name).isEmpty();
+
+        orders.resume(orders.pay);
+        lab().done(row);
+    }
+
+    private List<Long> olderRows(String root, OffsetDateTime before) {
+        var search = new OrderMapper.Search(
+                List.of(root),
+                List.of("case"),
+                List.of("other/wait"),
+                before,
+                0,
+                List.of(OlderMessage.Kind.values()),
+                List.of(Reason.LEFTOVER));
+        return lab().node.engine.getManagementService().executeCommand(command -> InboxSession.of(command)
+                .order()
+                .older(search, List.of("value"), true, "shared", List.of(new ChannelId("other", "")))
+                .stream()
+                .map(OlderMessage::row)
+                .toList());
     }
 
     @AfterAll

@@ -60,7 +60,7 @@ final class PathStatements {
         calls.put("unreceived", () -> inbox.unreceived(channel, ids));
         calls.put("releaseMessageIds", () -> inbox.releaseMessageIds(backlog.finished()));
         calls.put("rekey", () -> inbox.rekey(backlog.id(Kind.PARKED), message));
-        calls.put("insert", () -> inbox.insert(List.of(message)));
+        calls.put("insert", () -> inbox.insert(List.of(new KeyedMessage(message, List.of("new")))));
         calls.put("lockMessages", () -> inbox.lockMessages(channel, ids));
         calls.put("countDuplicates", () -> inbox.countDuplicates(backlog.ids(Kind.DONE), 1));
         calls.put("existingLanes", () -> inbox.existingLanes(channel, backlog.orderKeys()));
@@ -135,6 +135,7 @@ final class PathStatements {
         calls.put("openFrom, busy", () -> inbox.openFrom(busy, BATCH));
         calls.put("hold", () -> inbox.hold(backlog.ids(Kind.BUSY)));
         calls.put("addMatchKeys", () -> inbox.addMatchKeys(seen.id(), Backlog.EVENT, List.of("new")));
+        calls.put("removeWakeUpKeys", () -> inbox.removeWakeUpKeys(backlog.id(Kind.EARLY)));
         calls.put("removeMatchKeys", () -> inbox.removeMatchKeys(List.of(backlog.id(Kind.EARLY))));
     }
 

@@ -63,6 +63,11 @@ public final class EventDefinitions {
         this.registry = registry;
     }
 
+    /** Returns the hash that an event subscription with these correlation values has. */
+    String hashOf(Map<String, Object> values) {
+        return registry.getEventRegistry().generateKey(values);
+    }
+
     /** Returns the definition of an event; null if it is not deployed. */
     public @Nullable EventModel modelOf(EventInstance event) {
         Known known = find(event.getEventKey(), event.getTenantId());

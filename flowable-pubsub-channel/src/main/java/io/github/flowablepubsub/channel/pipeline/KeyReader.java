@@ -13,6 +13,7 @@ import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.MessageStore;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ public final class KeyReader {
     private final MessageReader reader;
     private @Nullable String retainedAs;
     private ReadResult.@Nullable Filtered filtered;
+    private List<String> matchKeys = List.of();
 
     /**
      * Creates a key reader for one message.
@@ -45,8 +47,10 @@ public final class KeyReader {
      * The result of reading a message, with the keys by which its row is correlated, ordered and deduplicated.
      *
      * @param headers the header fields that are hashed together with the body, to compare the content of duplicates
+     * @param matchKeys the keys of the waits that would take the message
      */
-    public record Result(ReadResult reading, MessageKeys keys, @Nullable String dedupKey, String headers) {
+    public record Result(
+            ReadResult reading, MessageKeys keys, @Nullable String dedupKey, String headers, List<String> matchKeys) {
 
         /**
          * Returns whether another reading of the message gave the same keys and header fields. Of the deduplication key
@@ -55,6 +59,7 @@ public final class KeyReader {
         public boolean hasKeysOf(Result other) {
             return keys.equals(other.keys)
                     && headers.equals(other.headers)
+                    && matchKeys.equals(other.matchKeys)
                     && (dedupKey == null) == (other.dedupKey == null);
         }
 
@@ -100,7 +105,7 @@ public final class KeyReader {
                         channel, message, retainedAs == null ? eventKey -> retainedAs = Keys.indexed(eventKey) : null);
         filtered = reading instanceof ReadResult.Filtered dropped ? dropped : null;
         Result result = result(channel, message, pubsubOrderingKey, reading);
-        return takesDeduplicationKey(reading) ? result : new Result(reading, result.keys(), null, "");
+        return takesDeduplicationKey(reading) ? result : new Result(reading, result.keys(), null, "", matchKeys);
     }
 
     /**
@@ -138,7 +143,13 @@ public final class KeyReader {
             // The tenant is unknown, so the deduplication key could collide with that of another tenant's message.
             dedupKey = null;
         }
-        return new Result(reading, keys, dedupKey, dedupKey == null ? "" : headers(channel, reading));
+        matchKeys = reader.matchKeys(channel, reading);
+        return new Result(reading, keys, dedupKey, dedupKey == null ? "" : headers(channel, reading), matchKeys);
+    }
+
+    /** Returns the {@link Result#matchKeys} of the last reading. */
+    public List<String> matchKeys() {
+        return matchKeys;
     }
 
     /**

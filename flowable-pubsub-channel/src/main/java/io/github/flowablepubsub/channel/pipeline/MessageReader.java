@@ -9,6 +9,7 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.reading.FixTarget;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -49,6 +50,11 @@ public final class MessageReader {
         return new MessageReader(
                 new MessageReading.Context(context.definitions(), context.beans(), context.revisions(), target),
                 () -> ChannelWarnings.collected(hints));
+    }
+
+    /** Returns the keys of the waits that would take a message, the whole correlation key first. */
+    public List<String> matchKeys(RegisteredChannel channel, ReadResult reading) {
+        return WaitKeys.of(channel.config(), reading, context.definitions());
     }
 
     public SchemaRevisions revisions() {

@@ -9,7 +9,8 @@ create table if not exists FLW_PUBSUB_WATERMARK (
 
 alter table FLW_PUBSUB_INBOX add column if not exists MATCH_KEY_ varchar_casesensitive(255);
 alter table FLW_PUBSUB_INBOX add column if not exists YIELDS_TO_ bigint;
-create index if not exists FLW_PUBSUB_INBOX_MATCH on FLW_PUBSUB_INBOX (MATCH_KEY_, EVENT_KEY_, STATE_, PUBLISHED_AT_);
+alter table FLW_PUBSUB_INBOX add column if not exists AWAITED_ smallint;
+create index if not exists FLW_PUBSUB_INBOX_MATCH on FLW_PUBSUB_INBOX (MATCH_KEY_, STATE_, PUBLISHED_AT_, ID_);
 create index if not exists FLW_PUBSUB_INBOX_YIELDS on FLW_PUBSUB_INBOX (YIELDS_TO_);
 
 update ACT_GE_PROPERTY set VALUE_ = '4' where NAME_ = 'pubsub.schema.revision';

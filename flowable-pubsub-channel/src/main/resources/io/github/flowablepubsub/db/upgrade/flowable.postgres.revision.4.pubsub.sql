@@ -9,8 +9,11 @@ create table if not exists FLW_PUBSUB_WATERMARK (
 
 alter table FLW_PUBSUB_INBOX add column if not exists MATCH_KEY_ varchar(255);
 alter table FLW_PUBSUB_INBOX add column if not exists YIELDS_TO_ bigint;
-create index if not exists FLW_PUBSUB_INBOX_MATCH on FLW_PUBSUB_INBOX
-    (MATCH_KEY_, EVENT_KEY_, PUBLISHED_AT_) where STATE_ in ('OPEN', 'WAITING', 'PARKED') and MATCH_KEY_ is not null;
+alter table FLW_PUBSUB_INBOX add column if not exists AWAITED_ smallint;
+create index if not exists FLW_PUBSUB_INBOX_MATCH on FLW_PUBSUB_INBOX (MATCH_KEY_, STATE_, PUBLISHED_AT_, ID_)
+    where STATE_ in ('OPEN', 'WAITING', 'PARKED') and MATCH_KEY_ is not null;
+create index if not exists FLW_PUBSUB_INBOX_UNKEYED on FLW_PUBSUB_INBOX (MATCH_KEY_, STATE_, PUBLISHED_AT_, ID_)
+    where STATE_ in ('OPEN', 'WAITING', 'PARKED') and MATCH_KEY_ is null;
 create index if not exists FLW_PUBSUB_INBOX_YIELDS on FLW_PUBSUB_INBOX (YIELDS_TO_) where YIELDS_TO_ is not null;
 
 update ACT_GE_PROPERTY set VALUE_ = '4' where NAME_ = 'pubsub.schema.revision';
