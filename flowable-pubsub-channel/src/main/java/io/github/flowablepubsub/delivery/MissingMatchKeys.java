@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.delivery;
 
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -61,7 +63,7 @@ public final class MissingMatchKeys {
     private void fillAll() {
         try {
             // Open rows come first each time, because messages wait for them.
-            long[] skipped = new long[MessageState.values().length];
+            Multiset<MessageState> skipped = EnumMultiset.create(MessageState.class);
             boolean more = true;
             while (more && !Thread.currentThread().isInterrupted()) {
                 more = fillPage(MessageState.OPEN, skipped)
@@ -76,11 +78,11 @@ public final class MissingMatchKeys {
     }
 
     /** Returns whether the page had any row. */
-    private boolean fillPage(MessageState state, long[] skipped) {
-        List<Long> page = transactions.call(session -> session.order().unkeyed(state, skipped[state.ordinal()], PAGE));
+    private boolean fillPage(MessageState state, Multiset<MessageState> skipped) {
+        List<Long> page = transactions.call(session -> session.order().unkeyed(state, skipped.count(state), PAGE));
         for (long row : page) {
             if (!fill(row)) {
-                skipped[state.ordinal()]++;
+                skipped.add(state);
             }
         }
         return !page.isEmpty();
