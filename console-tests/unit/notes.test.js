@@ -147,6 +147,10 @@ test("a held timer is named once, with what it waits for", () => {
   const ends = [
     [{ cause: "MESSAGE", row: 7 }, "a message that came in time is delivered"],
     [{ cause: "PAUSE" }, "channel payments is resumed, because a message may have come in time"],
+    [
+      { cause: "CONSUMER", channel: undefined },
+      "its channel is consumed again, because a message may have come in time. Check each node's health",
+    ],
     [{ cause: "BACKLOG", channel: undefined }, "its channel has caught up, because a message may have come in time"],
   ];
   for (const [hold, end] of ends) {

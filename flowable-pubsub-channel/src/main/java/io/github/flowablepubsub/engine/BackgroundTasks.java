@@ -11,6 +11,7 @@ import io.github.flowablepubsub.operations.retention.Retention;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.subscriber.ConsumerManager;
 import io.github.flowablepubsub.subscriber.ConsumerPauses;
+import io.github.flowablepubsub.subscriber.Watermarks;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,6 +73,10 @@ final class BackgroundTasks {
             node.relay.resize();
             node.delivery.running().watch();
             TimeUnit.MILLISECONDS.sleep(Relay.RESIZE_INTERVAL.toMillis());
+        });
+        loop("pubsub-watermarks", () -> {
+            node.watermarks.refresh();
+            TimeUnit.MILLISECONDS.sleep(Watermarks.INTERVAL.toMillis());
         });
 
         for (Kind check : Kind.values()) {

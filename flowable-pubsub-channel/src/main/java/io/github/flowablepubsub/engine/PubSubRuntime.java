@@ -91,11 +91,13 @@ public final class PubSubRuntime implements EngineLifecycleListener {
             BypassedExtensions.warn(registry);
             warnings.checkPool(node);
             channels.refreshAtStart();
+            node.watermarks.starting();
             node.relay.start();
             started.start(node, channels, warnings);
             if (node.settings.subscriberEnabled) {
                 node.consumers.start();
             }
+            node.watermarks.started();
             node.backlogs.started();
         }
     }
@@ -112,6 +114,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
             node.backlogs.stopped();
             node.consumers.stop();
             node.relay.stop(node.settings.stopTimeout);
+            node.watermarks.stopped();
             stopping.stop();
             node.delivery.reporter().summarize();
             node.cancelledJobs.summarize();

@@ -83,6 +83,11 @@ public final class DeadNodes implements EngineLifecycleListener {
         this.heartbeat = new Heartbeat(transactions, interval);
     }
 
+    /** Returns after how long a node with this heartbeat interval counts as silent. Its Pub/Sub leases end sooner. */
+    public static Duration timeout(Duration interval) {
+        return interval.multipliedBy(Heartbeat.BEATS_UNTIL_SILENT);
+    }
+
     /** Call this before {@link ForgottenLocks#install}, which must wrap the failure handler that this adds. */
     public void install() {
         if (!(engine instanceof MultiSchemaMultiTenantProcessEngineConfiguration)

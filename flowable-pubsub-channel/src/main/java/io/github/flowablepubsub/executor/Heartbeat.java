@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Heartbeat {
 
     /** All nodes must agree on this and on the interval, because each judges its own silence by them. */
-    private static final int BEATS_UNTIL_SILENT = 18;
+    static final int BEATS_UNTIL_SILENT = 18;
 
     /** A time by two clocks, because the monotonic one stands still while a machine is suspended. */
     private record Moment(long nanos, long millis) {

@@ -31,7 +31,9 @@ public record HeldTimer(
         /** An operator has paused the channel, and its messages stay in Pub/Sub. */
         PAUSE,
         /** The channel is catching up with messages that were published before the timer was due. */
-        BACKLOG
+        BACKLOG,
+        /** A consumer of the channel is silent, stuck or can't reach Pub/Sub, or all its consumers have stopped. */
+        CONSUMER
     }
 
     /**

@@ -89,6 +89,10 @@ public final class InboxSession {
         return session.getCustomMapper(TimerMapper.class);
     }
 
+    public WatermarkMapper watermarks() {
+        return session.getCustomMapper(WatermarkMapper.class);
+    }
+
     CopyMapper copies() {
         return session.getCustomMapper(CopyMapper.class);
     }

@@ -94,6 +94,7 @@ public final class InboxTransactions {
                 CleanupMapper.class,
                 EngineMapper.class,
                 ExecutorMapper.class,
+                WatermarkMapper.class,
                 ActionMapper.class,
                 InstanceMapper.class,
                 InstanceLockMapper.class,

@@ -55,20 +55,6 @@ public interface TimerMapper {
     /** Returns those of the inbox rows that are open. */
     List<Long> stillOpen(Collection<Long> rows);
 
-    /** The oldest publish time among the messages of a channel that have just arrived late. */
-    record LateArrival(String channel, String tenant, OffsetDateTime published) {}
-
-    /**
-     * Finds the channels for which any node is storing a backlog. Reads only the newest rows of the inbox.
-     *
-     * @param within how recently a message must have been stored, in microseconds
-     * @param delay how long it must have taken from its publication, in microseconds
-     */
-    List<LateArrival> lateArrivals(long within, long delay);
-
-    /** Returns the channels that were resumed within this many microseconds. */
-    List<ChannelId> resumedWithin(long micros);
-
     /** A timer's job. */
     record Timer(String job, String execution, String instance, Instant due, Instant lockedUntil) {}
 

@@ -1,125 +1,243 @@
 package io.github.flowablepubsub.subscriber;
 
 import com.google.cloud.pubsub.v1.AckReplyConsumer;
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.EvictingQueue;
 import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
+import io.github.flowablepubsub.subscriber.UnstoredMessages.Receipt;
+import io.github.flowablepubsub.subscriber.Watermark.State;
+import io.github.flowablepubsub.support.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
- * What one consumer knows of the messages that are published, but not in the inbox yet. Pub/Sub does not tell a
- * subscriber that its backlog is empty, so a new connection gets some time to bring the first messages. Thread safe.
+ * Works out one consumer's {@link Watermark}. Pub/Sub does not tell a subscriber that its backlog is empty, so a new
+ * connection gets some time to bring the first messages. Thread safe.
  */
 final class Backlog {
 
-    /** How long a consumer may try to connect before Pub/Sub counts as unreachable. */
+    /** How long a consumer may try to connect before it counts as down. */
     static final Duration CONNECTING = Duration.ofSeconds(30);
 
-    private static final int REMEMBERED_NACKS = 10_000;
+    /** How long a connection may have been dead when {@link ConnectionProbe} notices it. */
+    static final Duration UNNOTICED = Duration.ofSeconds(30);
 
-    private final Duration firstMessages;
+    /** How long one message may be outstanding before the consumer counts as down, or may fail before it is ignored. */
+    static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    final String consumer = UUID.randomUUID().toString();
+    final String subscription;
+
+    private final Ack ack;
+    private final Duration quiet;
+    private final Duration lease;
+    private final Supplier<Backoff> retryPolicy;
     private final InstantSource clock;
-    private final Map<AckReplyConsumer, Instant> outstanding = new ConcurrentHashMap<>();
+    private final UnstoredMessages unstored;
 
-    /** A message that keeps failing returns again and again. It must not hold the timers of all other keys. */
-    private final Cache<String, Boolean> nacked =
-            CacheBuilder.newBuilder().maximumSize(REMEMBERED_NACKS).build();
+    /** Is {@code PULLING} from the moment of a connection, although the watermark says so only after the quiet time. */
+    private State state = State.CONNECTING;
 
-    private boolean connected;
-    private volatile Instant unknownUntil;
+    private Instant since;
+    private Instant lastServed = Instant.EPOCH;
+    private boolean nothingToReceive;
 
-    /**
-     * The backlog has moved past this publish time, so a pause or a new connection does not concern an earlier time.
-     * Otherwise a channel that reaches {@code pauseAtBacklog} every few seconds would hold its timers for good.
-     */
-    private volatile Instant passed = Instant.MIN;
+    /** How far the consumer had received all messages when it last knew that. */
+    private Instant passed = Instant.EPOCH;
 
-    private final AtomicReference<Instant> oldestSinceCheck = new AtomicReference<>(Instant.MAX);
+    private Instant oldestSinceCheck = Instant.MAX;
 
     /**
-     * The oldest publish time of each of the last checks that found new messages, over any number of connections. A
-     * check without messages proves nothing, because other nodes may have received the backlog.
+     * The oldest publish time of each of the last checks that found new messages, over any number of connections. That
+     * advances a channel that reaches {@code pauseAtBacklog} every few seconds. A check without messages proves nothing.
      */
     private final EvictingQueue<Instant> oldestByCheck;
 
-    Backlog(Duration firstMessages, InstantSource clock) {
-        this.firstMessages = firstMessages;
+    /**
+     * Creates the backlog of a consumer that is about to connect.
+     *
+     * @param quiet how long Pub/Sub may take to send the next message of a backlog
+     * @param lease how long Pub/Sub may take to notice that a consumer is dead
+     * @param clock the database's clock
+     */
+    Backlog(
+            String subscription,
+            Ack ack,
+            Duration quiet,
+            Duration lease,
+            Supplier<Backoff> retryPolicy,
+            InstantSource clock) {
+        this.subscription = subscription;
+        this.ack = ack;
+        this.quiet = quiet;
+        this.lease = lease;
+        this.retryPolicy = retryPolicy;
         this.clock = clock;
-        this.unknownUntil = clock.instant().plus(CONNECTING);
-        this.oldestByCheck = EvictingQueue.create((int) firstMessages.dividedBy(ConsumerManager.CHECK_INTERVAL));
+        this.since = clock.instant();
+        // With afterCorrelation, an early message is nacked as a matter of routine.
+        this.unstored = new UnstoredMessages(quiet, ack == Ack.AFTER_STORE ? PATIENCE : Duration.ZERO);
+        this.oldestByCheck = EvictingQueue.create((int) quiet.dividedBy(ConsumerManager.CHECK_INTERVAL));
     }
 
-    /** Notes that the node leaves the messages in Pub/Sub, as in a pause. Call it for as long as that lasts. */
-    synchronized void notPulling() {
-        connected = false;
-        unknownUntil = clock.instant().plus(CONNECTING);
+    /** Notes that the node leaves the messages in Pub/Sub on purpose. */
+    synchronized void paused() {
+        become(State.PAUSED);
+    }
+
+    /** Notes that the consumer waits for the database. Call it for as long as that lasts. */
+    synchronized void waitsForDatabase() {
+        become(State.CONNECTING);
     }
 
     /** Notes that the consumer must connect again. Failed attempts to do so extend nothing. */
     synchronized void disconnected() {
-        if (connected) {
-            notPulling();
+        if (state == State.PULLING) {
+            passed = Comparators.min(passed, lastServed.minus(UNNOTICED));
+        }
+        if (state == State.PULLING || state == State.PAUSED) {
+            become(State.CONNECTING);
         }
     }
 
-    /** Notes that the consumer can't receive messages, and that no end of this is in sight. */
+    /** Notes that Pub/Sub does not serve the consumer, and that no end of this is in sight. */
     synchronized void unreachable() {
-        connected = false;
-        unknownUntil = Instant.MIN;
+        disconnected();
+        become(State.DOWN);
+    }
+
+    /** Notes that there is nothing to wait for: the subscription is gone, or this node will never consume it. */
+    synchronized void nothingToReceive() {
+        become(State.DOWN);
+        nothingToReceive = true;
+    }
+
+    /** Notes that the consumer has ended, and has acked or nacked all that it could. */
+    synchronized void stopped() {
+        become(State.STOPPED);
+    }
+
+    private void become(State next) {
+        if (state != State.STOPPED) {
+            Instant now = clock.instant();
+            passed = nothingToReceive ? now : passed;
+            nothingToReceive = false;
+            state = next;
+            since = now;
+        }
     }
 
     /** Notes that Pub/Sub serves the consumer's streams. Call it once in each {@link ConsumerManager#CHECK_INTERVAL}. */
     synchronized void served() {
-        if (!connected) {
-            connected = true;
-            unknownUntil = clock.instant().plus(firstMessages);
+        Instant now = clock.instant();
+        noticeGap(now);
+        if (state != State.PULLING) {
+            become(State.PULLING);
         }
-        Instant oldest = oldestSinceCheck.getAndSet(Instant.MAX);
-        if (!oldest.equals(Instant.MAX)) {
-            oldestByCheck.add(oldest);
+        lastServed = now;
+        if (!oldestSinceCheck.equals(Instant.MAX)) {
+            oldestByCheck.add(oldestSinceCheck);
+            oldestSinceCheck = Instant.MAX;
             if (oldestByCheck.remainingCapacity() == 0) {
-                passed = Collections.min(oldestByCheck);
+                passed = Comparators.max(passed, Collections.min(oldestByCheck));
             }
+        }
+        passed = receivedUntil(now);
+    }
+
+    /** Pub/Sub replaces streams routinely, so only a longer gap counts. A node that was frozen has one too. */
+    private void noticeGap(Instant now) {
+        if (state == State.PULLING && !isWithin(quiet, lastServed, now)) {
+            disconnected();
         }
     }
 
-    /** Counts a message as outstanding until it is acked or nacked through the returned reply. */
-    AckReplyConsumer watch(PubsubMessage message, AckReplyConsumer reply) {
-        String id = message.getMessageId();
-        AckReplyConsumer watched = new AckReplyConsumer() {
+    /** The clock can jump back, when a node with a wrong clock first reads that of the database. */
+    private static boolean isWithin(Duration limit, Instant time, Instant now) {
+        return Duration.between(time, now).abs().compareTo(limit) < 0;
+    }
+
+    /**
+     * Counts a message as outstanding until it is acked or nacked through the returned reply.
+     *
+     * @param givenUp whether the consumer nacks all its messages, so that a nack is not this message's fault
+     */
+    synchronized AckReplyConsumer watch(PubsubMessage message, AckReplyConsumer reply, BooleanSupplier givenUp) {
+        Receipt receipt = unstored.received(message, clock.instant());
+        if (receipt.counts) {
+            oldestSinceCheck = Comparators.min(oldestSinceCheck, receipt.published);
+        }
+        return new AckReplyConsumer() {
             @Override
             public void ack() {
-                outstanding.remove(this);
+                synchronized (Backlog.this) {
+                    unstored.acked(receipt, clock.instant());
+                }
                 reply.ack();
             }
 
             @Override
             public void nack() {
-                nacked.put(id, true);
-                outstanding.remove(this);
+                boolean ownFailure = !givenUp.getAsBoolean();
+                synchronized (Backlog.this) {
+                    unstored.nacked(receipt, ownFailure, retryPolicy.get(), clock.instant());
+                }
                 reply.nack();
             }
         };
-        var time = message.getPublishTime();
-        Instant published = Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
-        oldestSinceCheck.accumulateAndGet(published, Comparators::min);
-        if (nacked.getIfPresent(id) == null) {
-            outstanding.put(watched, published);
-        }
-        return watched;
     }
 
-    /** Returns whether a message that was published before this time may still be on its way into the inbox. */
-    boolean mayHaveMessageBefore(Instant time) {
-        return (clock.instant().isBefore(unknownUntil) && time.isAfter(passed))
-                || outstanding.values().stream().anyMatch(time::isAfter);
+    /** Notes that some consumer of the subscription, on any node, has received all messages up to this time. */
+    synchronized void subscriptionReceivedUntil(Instant time) {
+        if (state != State.STOPPED) {
+            unstored.returnedUntil(time);
+        }
+    }
+
+    synchronized Watermark watermark() {
+        Instant now = clock.instant();
+        noticeGap(now);
+        Instant oldest = unstored.oldest(now);
+        Instant recorded = state == State.STOPPED ? since : now;
+        boolean mayLease = state != State.STOPPED || !unstored.firstArrival().equals(Instant.MAX);
+        Instant leasesEnd =
+                mayLease ? recorded.plus(lease).plus(retryPolicy.get().initial()) : recorded;
+        return new Watermark(
+                consumer,
+                subscription,
+                reportedState(now),
+                receivedUntil(now),
+                oldest.equals(Instant.MAX) ? null : oldest,
+                recorded,
+                Comparators.max(leasesEnd, unstored.lastReturn()));
+    }
+
+    private State reportedState(Instant now) {
+        boolean stuck = unstored.firstArrival().isBefore(now.minus(PATIENCE));
+        return switch (state) {
+            case PULLING -> stuck ? State.DOWN : isSettled(now) ? State.PULLING : State.CONNECTING;
+            case CONNECTING -> stuck || !isWithin(CONNECTING, since, now) ? State.DOWN : State.CONNECTING;
+            case PAUSED, DOWN, STOPPED -> state;
+        };
+    }
+
+    private boolean isSettled(Instant now) {
+        return state == State.PULLING && !isWithin(quiet, since, now);
+    }
+
+    private Instant receivedUntil(Instant now) {
+        if (!isSettled(now)) {
+            return nothingToReceive ? now : passed;
+        }
+        // Flow control hides what lies behind an outstanding message. But with afterCorrelation, that message may
+        // itself
+        // wait for another channel's nacks to return, and two such channels would wait for each other.
+        Instant visible = ack == Ack.AFTER_STORE ? Comparators.min(now, unstored.oldestOutstanding()) : now;
+        return Comparators.min(visible, unstored.oldestLate(now));
     }
 }

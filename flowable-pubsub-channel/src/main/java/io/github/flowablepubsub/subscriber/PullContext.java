@@ -12,7 +12,6 @@ import java.time.Duration;
  *     client library to shut down
  * @param maxSilence the time after which a stream without messages is replaced; zero for never
  * @param deliveryThreads the number of threads for each stream with {@code policy.ack: afterCorrelation}
- * @param quietTime how long Pub/Sub may take to send the next message of a backlog
  */
 @Internal
 public record PullContext(
@@ -21,4 +20,4 @@ public record PullContext(
         Duration stopTimeout,
         Duration maxSilence,
         int deliveryThreads,
-        Duration quietTime) {}
+        Watermarks watermarks) {}

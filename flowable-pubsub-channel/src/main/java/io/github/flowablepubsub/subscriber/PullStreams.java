@@ -119,6 +119,12 @@ final class PullStreams implements ClientInterceptor {
         return text(end) + " (" + endpoint + "); " + Advice.forPull(end);
     }
 
+    /** Returns whether Pub/Sub has last answered that the subscription does not exist. */
+    boolean isMissing() {
+        Status end = lastEnd;
+        return end != null && end.getCode() == Status.Code.NOT_FOUND;
+    }
+
     /** Returns whether a stream has ended with {@code NOT_FOUND} since the last call. */
     boolean takeNotFound() {
         return notFound.getAndSet(false);

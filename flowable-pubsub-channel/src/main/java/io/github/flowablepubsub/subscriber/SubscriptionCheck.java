@@ -15,6 +15,7 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.connection.SchemaAccess;
+import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.DurationText;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Threads;
@@ -56,6 +57,10 @@ final class SubscriptionCheck {
     private final LogLimit<String> uncheckedRoles = LogLimit.once();
     private volatile List<String> findings = List.of();
     private volatile @Nullable String fatalFinding;
+
+    /** Until the subscription has been read, the policy that the manual's set-up script gives it. */
+    private volatile Backoff retryPolicy = Backoff.doubling(Duration.ofSeconds(10), Duration.ofMinutes(10));
+
     private volatile Instant next = Instant.MAX;
 
     SubscriptionCheck(String name, Connections connections) {
@@ -71,6 +76,11 @@ final class SubscriptionCheck {
     @Nullable
     String fatalFinding() {
         return fatalFinding;
+    }
+
+    /** Returns how long Pub/Sub waits before it sends a nacked message again. */
+    Backoff retryPolicy() {
+        return retryPolicy;
     }
 
     /** Reads the Pub/Sub subscription's settings on a new thread, and logs any new mismatch with the channel. */
@@ -112,6 +122,10 @@ final class SubscriptionCheck {
                 connections.inbound(channel.id().key(), channel.config().connection());
         try (SubscriptionAdminClient client = connection.subscriptions()) {
             Subscription subscription = client.getSubscription(name);
+            var policy = subscription.getRetryPolicy();
+            retryPolicy = Backoff.doubling(
+                    Duration.ofSeconds(policy.getMinimumBackoff().getSeconds()),
+                    Duration.ofSeconds(policy.getMaximumBackoff().getSeconds()));
             List<String> found = findings(channel.config(), subscription);
             if (subscription.hasDeadLetterPolicy()) {
                 found.addAll(missingRoles(subscription, client, connection));

@@ -57,22 +57,6 @@
         where concat(STATE_, '') = 'OPEN' and ID_ in <foreach collection="rows" item="v" open="(" separator="," close=")">#{v}</foreach>
     </select>
 
-    <select id="lateArrivals" resultType="io.github.flowablepubsub.store.TimerMapper$LateArrival" flushCache="true">
-        <include refid="pubsub.select"/> CHANNEL_KEY_, CHANNEL_TENANT_ID_,
-            <include refid="pubsub.micros"><property name="column" value="min(PUBLISHED_AT_)"/></include> PUBLISHED_
-        from (select CHANNEL_KEY_, CHANNEL_TENANT_ID_, PUBLISHED_AT_, RECEIVED_AT_ from ${prefix}FLW_PUBSUB_INBOX
-            where ID_ > (select max(ID_) - 1000 from ${prefix}FLW_PUBSUB_INBOX) order by ID_ limit 1000) newest
-        where RECEIVED_AT_ > <include refid="pubsub.ago"><property name="micros" value="#{within}"/></include>
-            and <include refid="pubsub.micros"><property name="column" value="RECEIVED_AT_"/></include>
-                - <include refid="pubsub.micros"><property name="column" value="PUBLISHED_AT_"/></include> > #{delay}
-        group by CHANNEL_KEY_, CHANNEL_TENANT_ID_
-    </select>
-
-    <select id="resumedWithin" resultType="io.github.flowablepubsub.inbox.ChannelId" flushCache="true">
-        <include refid="pubsub.select"/> CHANNEL_KEY_, CHANNEL_TENANT_ID_ from ${prefix}FLW_PUBSUB_PAUSE
-        where SCOPE_ is null and CHANGED_AT_ > <include refid="pubsub.ago"><property name="micros" value="#{micros}"/></include>
-    </select>
-
     <select id="held" resultType="io.github.flowablepubsub.store.TimerMapper$Timer" flushCache="true">
         select ID_, EXECUTION_ID_, PROCESS_INSTANCE_ID_, DUEDATE_, LOCK_EXP_TIME_ from ${prefix}ACT_RU_JOB
         where LOCK_OWNER_ = <include refid="owner"/> and LOCK_EXP_TIME_ is not null and DUEDATE_ is not null

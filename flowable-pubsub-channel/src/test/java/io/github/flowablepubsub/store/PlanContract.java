@@ -179,7 +179,6 @@ abstract class PlanContract {
                 "limit",
                 1));
         costs.put("open message of a key", cost.of(TimerMapper.class, "openBefore", search));
-        costs.put("late arrivals", cost.of(TimerMapper.class, "lateArrivals", Map.of("within", 1L, "delay", 1L)));
     }
 
     @Test

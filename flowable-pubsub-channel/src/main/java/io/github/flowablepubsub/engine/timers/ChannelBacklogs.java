@@ -3,17 +3,14 @@ package io.github.flowablepubsub.engine.timers;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.channel.RegisteredChannel;
-import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.operations.HeldTimer.Cause;
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.store.TimerMapper.LateArrival;
-import io.github.flowablepubsub.subscriber.ConsumerManager;
+import io.github.flowablepubsub.subscriber.Watermarks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Knows whether a channel may have messages that were published in time, but are not in the inbox yet. Thread safe. */
@@ -26,10 +23,10 @@ public final class ChannelBacklogs {
      */
     private static final Duration WHILE_STOPPED = Duration.ofMinutes(2);
 
-    /** How long the consumers of other nodes take to notice a resumption, and to connect. */
+    /** How long the consumers of other nodes take to connect, if they start with this one. */
     private static final Duration CONSUMERS_START = Duration.ofSeconds(8);
 
-    private final ConsumerManager consumers;
+    private final Watermarks watermarks;
     private final Duration quiet;
     private volatile Instant startingUntil = Instant.now().plus(WHILE_STOPPED);
 
@@ -38,8 +35,8 @@ public final class ChannelBacklogs {
      *
      * @param quiet how long no old message must have arrived for a backlog to count as stored
      */
-    public ChannelBacklogs(ConsumerManager consumers, Duration quiet) {
-        this.consumers = consumers;
+    public ChannelBacklogs(Watermarks watermarks, Duration quiet) {
+        this.watermarks = watermarks;
         this.quiet = quiet;
     }
 
@@ -55,26 +52,31 @@ public final class ChannelBacklogs {
         return Instant.now().isBefore(startingUntil);
     }
 
-    /** Reads each fact of the database at most once, for any number of timers. Valid for one transaction. */
+    /** Reads the pauses at most once, for any number of timers. Valid for one transaction. */
     final class Snapshot {
         private final InboxSession session;
         private @Nullable List<ChannelPause> pauses;
-        private @Nullable List<ChannelId> resumed;
-        private @Nullable List<LateArrival> late;
 
         Snapshot(InboxSession session) {
             this.session = session;
         }
 
         Optional<Hold> hold(RegisteredChannel channel, Instant due) {
-            ChannelId id = channel.id();
-            if (isPaused(channel)) {
-                return Optional.of(new Hold(Cause.PAUSE, id, null));
+            return cause(channel, due).map(cause -> new Hold(cause, channel.id(), null));
+        }
+
+        private Optional<Cause> cause(RegisteredChannel channel, Instant due) {
+            if (channel.subscriptions().isEmpty()) {
+                return Optional.empty(); // it brings nothing, even if it was paused before it was renamed
+            } else if (isPaused(channel)) {
+                return Optional.of(Cause.PAUSE);
             }
-            boolean behind = consumers.consumes(id)
-                    ? consumers.mayHaveMessageBefore(id, due)
-                    : !channel.subscriptions().isEmpty() && (isStartingOrStopping() || wasJustResumed(id));
-            return behind || storesBacklog(id, due) ? Optional.of(new Hold(Cause.BACKLOG, id, null)) : Optional.empty();
+            return switch (watermarks.progress(channel, due)) {
+                case PASSED -> Optional.empty();
+                case UNKNOWN -> isStartingOrStopping() ? Optional.of(Cause.BACKLOG) : Optional.empty();
+                case BEHIND -> Optional.of(Cause.BACKLOG);
+                case DOWN -> Optional.of(Cause.CONSUMER);
+            };
         }
 
         /** A pause that only stops deliveries lets the messages into the inbox, where each holds its own timer. */
@@ -86,23 +88,6 @@ public final class ChannelBacklogs {
                     .anyMatch(pause -> pause.channelId().equals(channel.id())
                             && (pause.scope() == ChannelPause.Scope.CONSUMPTION
                                     || channel.config().policy().ack() == Ack.AFTER_CORRELATION));
-        }
-
-        private boolean wasJustResumed(ChannelId channel) {
-            if (resumed == null) {
-                resumed = session.timers().resumedWithin(TimeUnit.MICROSECONDS.convert(CONSUMERS_START.plus(quiet)));
-            }
-            return resumed.contains(channel);
-        }
-
-        private boolean storesBacklog(ChannelId channel, Instant due) {
-            if (late == null) {
-                long micros = TimeUnit.MICROSECONDS.convert(quiet);
-                late = session.timers().lateArrivals(micros, micros / 2);
-            }
-            return late.stream()
-                    .anyMatch(arrival -> channel.equals(new ChannelId(arrival.channel(), arrival.tenant()))
-                            && arrival.published().toInstant().isBefore(due));
         }
     }
 }

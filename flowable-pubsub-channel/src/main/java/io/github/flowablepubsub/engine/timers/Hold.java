@@ -2,6 +2,7 @@ package io.github.flowablepubsub.engine.timers;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.operations.HeldTimer.Cause;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,5 +10,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param channel null while the node does not know its channels
  * @param row an inbox row; the hold lasts at least as long as that row is open. Null if the channel's state is the cause
+ * @param graceUntil the hold lasts at least until this time of the node's clock; null unless the timer is just due
  */
-record Hold(Cause cause, @Nullable ChannelId channel, @Nullable Long row) {}
+record Hold(Cause cause, @Nullable ChannelId channel, @Nullable Long row, @Nullable Instant graceUntil) {
+
+    Hold(Cause cause, @Nullable ChannelId channel, @Nullable Long row) {
+        this(cause, channel, row, null);
+    }
+
+    boolean isInGrace() {
+        return graceUntil != null && Instant.now().isBefore(graceUntil);
+    }
+}

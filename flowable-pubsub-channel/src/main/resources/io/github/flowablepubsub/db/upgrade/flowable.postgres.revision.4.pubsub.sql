@@ -1,10 +1,12 @@
 create table if not exists FLW_PUBSUB_WATERMARK (
-    CHANNEL_KEY_ varchar(255) not null,
-    CHANNEL_TENANT_ID_ varchar(255) default '' not null,
-    NODE_ varchar(64) not null,
-    STORED_UNTIL_ bigint not null,
+    CONSUMER_ varchar(64) not null,
+    SUBSCRIPTION_ varchar(1000) not null,
+    STATE_ varchar(16) not null,
+    RECEIVED_UNTIL_ bigint not null,
+    OLDEST_UNSTORED_ bigint,
     RECORDED_AT_ bigint not null,
-    primary key (CHANNEL_KEY_, CHANNEL_TENANT_ID_, NODE_)
+    EXPIRES_AT_ bigint not null,
+    primary key (CONSUMER_)
 );
 
 alter table FLW_PUBSUB_INBOX add column if not exists MATCH_KEY_ varchar(255);

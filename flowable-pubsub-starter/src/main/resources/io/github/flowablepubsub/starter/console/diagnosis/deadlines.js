@@ -32,6 +32,7 @@ function describeHeld({ activity, activityName = activity, due, cause, channel, 
     MESSAGE: [row !== undefined && rowLink(row, "a message that came in time"), " is delivered"],
     PAUSE: `${source} is resumed, because a message may have come in time`,
     BACKLOG: `${source} has caught up, because a message may have come in time`,
+    CONSUMER: `${source} is consumed again, because a message may have come in time. Check each node's health`,
   };
   return phrase`The timer “${activityName}” was due at ${time(due)}. It is held until ${ends[cause]}.`;
 }
