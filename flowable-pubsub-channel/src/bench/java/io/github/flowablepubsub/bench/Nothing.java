@@ -5,11 +5,12 @@ import io.github.flowablepubsub.channel.pipeline.EventDefinitions;
 import io.github.flowablepubsub.channel.pipeline.MessageReader;
 import io.github.flowablepubsub.delivery.correlation.Correlator;
 import io.github.flowablepubsub.delivery.correlation.InstanceLocks;
+import io.github.flowablepubsub.delivery.correlation.OlderMessages;
 import io.github.flowablepubsub.delivery.correlation.Outcome;
 import io.github.flowablepubsub.delivery.correlation.PendingMessage;
+import io.github.flowablepubsub.delivery.correlation.Turn;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.store.Triggered;
-import java.util.function.BooleanSupplier;
 
 /**
  * A correlator that reports each message as delivered without doing anything, to measure the cost of the inbox alone.
@@ -29,12 +30,13 @@ final class Nothing extends Correlator {
                         definitions, new DelegateExpressions(node.eventRegistry()), (channel, revision) -> ""),
                 definitions,
                 Tracing.NONE,
-                (finding, key, element) -> false);
+                (finding, key, element) -> false,
+                new OlderMessages(node.channels(), node.eventRegistry(), () -> {}),
+                (channel, before) -> false);
     }
 
     @Override
-    public Outcome correlate(
-            PendingMessage message, InstanceLocks locks, BooleanSupplier isNext, Runnable beforeDelivery) {
+    public Outcome correlate(PendingMessage message, InstanceLocks locks, Turn turn, Runnable beforeDelivery) {
         beforeDelivery.run();
         return new Outcome.Delivered(Triggered.NONE);
     }

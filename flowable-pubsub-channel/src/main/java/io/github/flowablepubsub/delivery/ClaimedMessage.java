@@ -14,9 +14,9 @@ import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.OlderMessage;
 import io.github.flowablepubsub.store.RowChange;
 import java.time.Duration;
 import java.util.Optional;
@@ -58,10 +58,10 @@ final class ClaimedMessage {
     void reserveMemory(InboxSession session) {
         memory.growTo(row.bodyBytes());
         byte[] body = row.bodyBytes() > MessageMemory.SMALL ? load(session).body() : row.payloadBytes();
-        memory.growTo(row.bodyBytes() + inflatedSize(body));
+        memory.growTo(row.bodyBytes() + inflatedSize(channel, body));
     }
 
-    private long inflatedSize(byte @Nullable [] body) {
+    private static long inflatedSize(RegisteredChannel channel, byte @Nullable [] body) {
         return body == null ? 0 : channel.inflatedSize(UnsafeByteOperations.unsafeWrap(body));
     }
 
@@ -124,8 +124,9 @@ final class ClaimedMessage {
         return order.isNext(
                 row,
                 older -> channel.config().hasLookup()
-                        ? running.askAboutOlder(older.id(), () -> mayHaveReceiver(session, older))
-                        : mayHaveReceiver(session, older));
+                        ? running.askAboutOlder(
+                                older.id(), () -> mayHaveReceiver(session, channel, older.id(), older.bodyBytes()))
+                        : mayHaveReceiver(session, channel, older.id(), older.bodyBytes()));
     }
 
     /**
@@ -134,24 +135,32 @@ final class ClaimedMessage {
      *
      * @throws OlderGoesFirstException if the channel's look-up fails for the older message
      */
-    private boolean mayHaveReceiver(InboxSession session, InboxMapper.Position older) {
-        memory.growTo(older.bodyBytes());
-        InboxMessage message = session.operators().message(older.id());
-        InboxContent content = session.operators().content(older.id());
+    private boolean mayHaveReceiver(InboxSession session, RegisteredChannel of, long older, long bodyBytes) {
+        memory.growTo(bodyBytes);
+        InboxMessage message = session.operators().message(older);
+        InboxContent content = session.operators().content(older);
         if (message == null || content == null) {
             return false;
         }
-        memory.growTo(older.bodyBytes() + inflatedSize(content.bytes()));
+        memory.growTo(bodyBytes + inflatedSize(of, content.bytes()));
         try {
             Incoming olderMessage = content.incoming(message.messageId(), message.orderingKey(), message.publishedAt());
             Duration age = Duration.between(message.receivedAt(), row.now());
-            PendingMessage pending = correlator.parseOnce(channel, olderMessage, message.waitingSince(), age);
+            PendingMessage pending = correlator.parseOnce(of, olderMessage, message.waitingSince(), age);
             return correlator.hasReceiver(pending);
         } catch (OlderLookupFailedException e) {
-            throw new OlderGoesFirstException(older.id(), e);
+            throw new OlderGoesFirstException(older, e);
         } catch (RuntimeException | LinkageError e) {
             return true;
         }
+    }
+
+    /** Returns whether a buffered message of any channel has a receiver now. */
+    boolean mayHaveReceiver(InboxSession session, OlderMessage older) {
+        return context.channels()
+                .find(older.channel())
+                .filter(of -> mayHaveReceiver(session, of, older.row(), older.bodyBytes()))
+                .isPresent();
     }
 
     /** Returns whether the message's event is still not deployed. Runs its own transaction. */

@@ -14,6 +14,7 @@ import io.github.flowablepubsub.inbox.FilterVerdict;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.MatchKeys;
+import io.github.flowablepubsub.store.OlderMessage;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.store.RowChange.WaitTimes;
 import io.github.flowablepubsub.support.Backoff;
@@ -36,6 +37,15 @@ public final class Decision {
      * send task that has not sent its request yet, or a unique start whose previous instance still runs.
      */
     static final Duration POLL_INTERVAL = Duration.ofHours(1);
+
+    /** How often a yielding message asks again if nothing will wake it. */
+    private static final Backoff YIELD_POLL = new Backoff(Duration.ofMillis(200), 1.5, Duration.ofSeconds(5));
+
+    /** The same if an older row will wake it. That row may be changed by SQL, or its wait may end. */
+    private static final Backoff YIELD_SAFETY_NET = Backoff.doubling(Duration.ofSeconds(2), Duration.ofMinutes(1));
+
+    /** How soon a yielding message asks again if the older row is just being changed. */
+    static final Duration YIELD_RACE = Duration.ofMillis(50);
 
     private Decision() {}
 
@@ -79,6 +89,7 @@ public final class Decision {
                 outcome.detail() == Detail.RECEIVER_PENDING
                         ? waitForReceiver(outcome, facts, policy)
                         : waitOrExpire(outcome, reason, facts, policy);
+            case YIELDING -> giveWay(outcome, facts);
             case SUSPENDED -> waitForReceiver(outcome, facts, policy);
             case AMBIGUOUS,
                     LEFTOVER,
@@ -101,6 +112,22 @@ public final class Decision {
                         .withWaitTimes(facts.row().buffered());
             default -> throw new IllegalStateException("No delivery ends as " + reason);
         };
+    }
+
+    /**
+     * The row stays open, so that it keeps its place in its lane and holds its timers. It does not begin to wait as a
+     * buffered message does, which could make it a leftover.
+     */
+    private static RowChange giveWay(Undelivered outcome, Facts facts) {
+        InboxRow row = facts.row();
+        OlderMessage older = outcome.yieldsTo();
+        Duration delay = (older == null ? YIELD_POLL : YIELD_SAFETY_NET)
+                .delayAfter(Duration.between(row.receivedAt(), facts.now()));
+        RowChange change = RowChange.open(
+                        Reason.YIELDING, facts.now().plus(withJitter(delay, facts.jitter())), null, outcome.error())
+                .failingSince(row.failingSince())
+                .withWaitTimes(row.buffered());
+        return older == null ? change : change.yieldingTo(older.row());
     }
 
     private static RowChange waitOrExpire(Undelivered outcome, Reason reason, Facts facts, ChannelPolicy policy) {

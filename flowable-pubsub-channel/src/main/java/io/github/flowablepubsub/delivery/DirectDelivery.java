@@ -90,7 +90,7 @@ public final class DirectDelivery {
     public record Paused() implements Result {}
 
     /**
-     * Another message is being delivered to the same instance. The caller keeps this message for a later attempt, and
+     * Another message is being delivered to the same instance, or goes first there. The caller keeps this message for a later attempt, and
      * must not nack it.
      */
     public record Busy(InstanceBusyException cause) implements Result {}
@@ -272,6 +272,8 @@ public final class DirectDelivery {
         Outcome outcome = attempt.correlate(session, order, unknownEventOf(message));
         if (outcome instanceof Outcome.NotNext) {
             throw new RejectedException(Rejected.heldBack("an older message of its key goes first"));
+        } else if (outcome instanceof Undelivered undelivered && undelivered.reason() == Reason.YIELDING) {
+            throw attempt.postponed(); // a nack would use up its attempts in Pub/Sub
         } else if (outcome instanceof Undelivered undelivered && undelivered.detail() == Detail.RECEIVER_PENDING) {
             throw new RejectedException(Rejected.heldBack(undelivered.error().summary()));
         }

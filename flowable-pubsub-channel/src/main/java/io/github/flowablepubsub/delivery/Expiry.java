@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Computes when a message's time to live ends. The time counts from the message's arrival or the last operator action
  * on it. It restarts whenever something other than a missing receiver has delayed the message: a paused channel, an
- * older parked message, or earlier deliveries for the same correlation key. Use an object for one transaction only.
+ * older parked message, yielding, or earlier deliveries for the same correlation key. Use an object for one transaction only.
  */
 final class Expiry {
 
@@ -104,6 +104,8 @@ final class Expiry {
         if (row.reason() == Reason.HELD_BACK) {
             restarts.add(releaseFromParked());
             restarts.add(lastRepair());
+        } else if (row.reason() == Reason.YIELDING) {
+            restarts.add(row.now());
         }
         // The time to live restarts after a delivery for the same correlation key, or a pause of the channel. Both
         // times stay in the database, so query them only when the message would otherwise expire.

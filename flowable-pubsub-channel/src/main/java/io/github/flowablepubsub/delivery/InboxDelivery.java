@@ -236,7 +236,7 @@ public final class InboxDelivery {
     }
 
     private static Next holdBack(InboxSession session, InboxRow row) {
-        session.inbox().holdBack(row);
+        session.holdBack(row);
         return Next.againIf(row.hasSuccessor()).afterProgress();
     }
 

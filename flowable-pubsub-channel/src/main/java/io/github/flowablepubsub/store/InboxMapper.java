@@ -221,7 +221,8 @@ public interface InboxMapper {
     /**
      * Updates a row unless it has changed since it was read, and returns the update count. Only this statement and
      * {@link #markDelivered} finish or park a stored row, or make the row wait for a receiver. Call this statement
-     * through {@link InboxSession#change(InboxRow, RowChange)}, which also updates the dependent rows.
+     * through {@link InboxSession#change(InboxRow, RowChange)}, which also updates the dependent rows. It skips
+     * a row that others yield to, unless that row is to yield itself; see {@link Yields}.
      *
      * @param attempts the new number of delivery attempts
      * @param by the operator who requested the change; null if it is automatic
@@ -333,18 +334,6 @@ public interface InboxMapper {
     }
 
     // ---- rows held back behind a waiting message of the same event and lane; these need the lane's lock
-
-    /**
-     * Sets this row, and all later open rows of its lane and event, to {@code WAITING} with the reason
-     * {@code HELD_BACK}. These rows have no due time. Each row is reopened when its predecessor is finished.
-     */
-    default void holdBack(InboxRow row) {
-        // Update by id: through a secondary index, MariaDB would also lock the next index entry, which is in another
-        // lane.
-        for (List<Long> page = openFrom(row, 500); !page.isEmpty(); page = openFrom(row, 500)) {
-            hold(page);
-        }
-    }
 
     /** Finds the ids of this row and the later open rows of its lane and event, oldest first. */
     List<Long> openFrom(InboxRow row, int limit);

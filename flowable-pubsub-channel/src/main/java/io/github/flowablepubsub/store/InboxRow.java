@@ -123,9 +123,12 @@ public record InboxRow(
 
     /**
      * Returns the value to store in {@code ATTEMPTS_} after the current delivery attempt: the number of consecutive
-     * failures if the attempt failed, and otherwise the previous value plus one.
+     * failures if the attempt failed, and otherwise the previous value plus one. Yielding counts once.
      */
     int attemptsAfter(RowChange change) {
+        if (change.reason() == Reason.YIELDING) {
+            return Math.max(attempts, 1); // nothing was attempted, but zero would mean that an operator has reopened it
+        }
         boolean failed = change.reason() != null && change.reason().isFailure();
         return failed ? consecutiveFailures() + 1 : attemptNumber();
     }

@@ -7,8 +7,10 @@ import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
@@ -25,10 +27,12 @@ public final class InboxSession {
 
     private final DbSqlSession session;
     private final ParkedListener listener;
+    private final Consumer<Collection<Lane>> relay;
     private final long begin = beginOf(Context.getCommandContext());
     private boolean createdLane;
 
-    InboxSession(DbSqlSession session, ParkedListener listener) {
+    InboxSession(DbSqlSession session, ParkedListener listener, Consumer<Collection<Lane>> relay) {
+        this.relay = relay;
         this.session = session;
         this.listener = listener;
     }
@@ -38,7 +42,7 @@ public final class InboxSession {
      * job. The session notifies no {@link ParkedListener}.
      */
     public static InboxSession of(CommandContext command) {
-        return new InboxSession(command.getSession(DbSqlSession.class), (session, row, parked) -> {});
+        return new InboxSession(command.getSession(DbSqlSession.class), (session, row, parked) -> {}, lanes -> {});
     }
 
     /**
@@ -232,11 +236,8 @@ public final class InboxSession {
             int attempts,
             RowChange change,
             @Nullable String by) {
-        long elapsed = elapsedMicros();
-        int updated = by == null && change.isDelivered()
-                ? inbox().markDelivered(seen, attempts, change.triggered(), elapsed)
-                : inbox().change(seen, attempts, change, by, elapsed);
-        if (updated != 1) {
+        if (!update(seen, attempts, change, by)
+                && !(yields().releaseIfAwaited(seen.id()) && update(seen, attempts, change, by))) {
             return false;
         }
         if (mayHaveWaited && isFinished(change)) {
@@ -257,6 +258,33 @@ public final class InboxSession {
             notifyParkedListener(seen.id(), parked);
         }
         return true;
+    }
+
+    /** Fails for a row that others yield to, so that an ordinary row needs no search for them. */
+    private boolean update(Seen seen, int attempts, RowChange change, @Nullable String by) {
+        long elapsed = elapsedMicros();
+        int updated = by == null && change.isDelivered()
+                ? inbox().markDelivered(seen, attempts, change.triggered(), elapsed)
+                : inbox().change(seen, attempts, change, by, elapsed);
+        return updated == 1;
+    }
+
+    public Yields yields() {
+        return new Yields(this, relay);
+    }
+
+    /**
+     * Sets this row, and all later open rows of its lane and event, to {@code WAITING} with the reason
+     * {@code HELD_BACK}. These rows have no due time. Each row is reopened when its predecessor is finished. Requires
+     * the lane's lock.
+     */
+    public void holdBack(InboxRow row) {
+        // Update by id: through a secondary index, MariaDB would also lock the next index entry, which is in another
+        // lane.
+        for (List<Long> page = inbox().openFrom(row, 500); !page.isEmpty(); page = inbox().openFrom(row, 500)) {
+            inbox().hold(page);
+            yields().release(page);
+        }
     }
 
     private static boolean isFinished(RowChange change) {
@@ -303,7 +331,7 @@ public final class InboxSession {
         return now;
     }
 
-    private long elapsedMicros() {
+    long elapsedMicros() {
         return TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begin);
     }
 

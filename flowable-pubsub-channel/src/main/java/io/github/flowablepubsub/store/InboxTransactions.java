@@ -2,15 +2,18 @@ package io.github.flowablepubsub.store;
 
 import com.google.common.base.Throwables;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.support.Causes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.OffsetDateTime;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -41,17 +44,29 @@ public final class InboxTransactions {
 
     private final CommandExecutor commandExecutor;
     private final InboxSession.ParkedListener listener;
+    private final Consumer<Collection<Lane>> relay;
     private final boolean readCommitted;
     private final PoolerMismatch pooler = new PoolerMismatch();
+
+    /** Creates a transaction runner that leaves the messages that it wakes to the sweep. */
+    public InboxTransactions(
+            CommandExecutor commandExecutor, DataSource dataSource, InboxSession.ParkedListener listener) {
+        this(commandExecutor, dataSource, listener, lanes -> {});
+    }
 
     /**
      * Creates the transaction runner for an engine.
      *
      * @param dataSource the engine's data source. Its isolation level is read only once, because that costs a statement
      *     on PostgreSQL
+     * @param relay gets the lanes of the yielding messages that a transaction has woken, after its commit
      */
     public InboxTransactions(
-            CommandExecutor commandExecutor, DataSource dataSource, InboxSession.ParkedListener listener) {
+            CommandExecutor commandExecutor,
+            DataSource dataSource,
+            InboxSession.ParkedListener listener,
+            Consumer<Collection<Lane>> relay) {
+        this.relay = relay;
         this.commandExecutor = commandExecutor;
         this.listener = listener;
         try (Connection connection = dataSource.getConnection()) {
@@ -213,7 +228,7 @@ public final class InboxTransactions {
     private <T> T apply(Function<InboxSession, T> work, DbSqlSession session) {
         readCommitted(session);
         try {
-            return work.apply(new InboxSession(session, listener));
+            return work.apply(new InboxSession(session, listener, relay));
         } catch (FlowableException e) {
             throw e;
         } catch (RuntimeException e) {

@@ -142,6 +142,7 @@ public final class MessageUpdates {
         MessageStore.createLanes(session, keyed.channel(), List.of(keyed));
         session.inbox().rekey(id, keyed);
         session.setMatchKeys(id, matchKeys);
+        session.yields().releaseIfAwaited(id);
         if (fromEvent != null && !(from.equals(keyed.lane()) && fromEvent.equals(keyed.eventKey()))) {
             session.openHeldBack(from, fromEvent);
         }

@@ -176,7 +176,7 @@ public interface OperatorMapper {
     List<Oldest> oldest(Collection<ChannelId> channels);
 
     /**
-     * Returns the longest time for which an open row has been blocked by an older row in backoff. The time counts from
+     * Returns the longest time for which an open row has been blocked by an older row in backoff, or has been yielding. The time counts from
      * the blocked row's receipt or from the older row's first failure, whichever is later. Reads up to {@code limit}
      * open rows per channel, and skips paused channels.
      */

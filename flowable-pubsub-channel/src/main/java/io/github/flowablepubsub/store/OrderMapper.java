@@ -48,6 +48,24 @@ public interface OrderMapper {
             @Nullable String sharedTenant,
             Collection<ChannelId> exceptChannels);
 
+    int markAwaited(long id);
+
+    /** Returns 1 if the row was marked. */
+    int clearAwaited(long id);
+
+    List<InboxMapper.WaitingRow> yieldingTo(@Param("many") Collection<Long> ids);
+
+    /**
+     * Makes yielding rows due now. It leaves the version of a row that is due already, whose delivery may be running.
+     *
+     * @param elapsed the microseconds since the transaction began
+     */
+    int wake(Collection<Long> ids, long elapsed);
+
+    /** Returns the row that a row has last yielded to; null if there is none, or it has been woken. */
+    @Nullable
+    Long yieldsTo(long id);
+
     record PartKey(NewMessage message, String key) {}
 
     /** Stores the part keys of messages that were just inserted. */

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code policy.buffer.alarmAfter}
  * @param awaited the lookup keys by which a new event subscription finds and reopens the row; null if the row waits for
  *     no event subscription
+ * @param yieldsTo the older row whose next change wakes this one; see {@link Yields}
  */
 @Internal
 public record RowChange(
@@ -31,7 +32,8 @@ public record RowChange(
         @Nullable WaitTimes waiting,
         boolean raisesAlert,
         @Nullable MatchKeys awaited,
-        Triggered triggered) {
+        Triggered triggered,
+        @Nullable Long yieldsTo) {
 
     /** The maximum length of an error text, which fits the column on every database. */
     private static final int MAX_ERROR = 2000;
@@ -47,7 +49,7 @@ public record RowChange(
 
     public static RowChange delivered(Triggered receivers) {
         return new RowChange(
-                MessageState.DONE, null, null, null, null, null, null, /* raisesAlert= */ false, null, receivers);
+                MessageState.DONE, null, null, null, null, null, null, /* raisesAlert= */ false, null, receivers, null);
     }
 
     /** Returns the value for {@code LAST_ERROR_}; null keeps the current value. */
@@ -104,17 +106,28 @@ public record RowChange(
                 null,
                 /* raisesAlert= */ false,
                 null,
-                Triggered.NONE);
+                Triggered.NONE,
+                null);
     }
 
     public RowChange failingSince(@Nullable OffsetDateTime time) {
         return new RowChange(
-                state, reason, nextAttempt, expiresAt, time, error, waiting, raisesAlert, awaited, triggered);
+                state, reason, nextAttempt, expiresAt, time, error, waiting, raisesAlert, awaited, triggered, yieldsTo);
     }
 
     public RowChange withError(ErrorText text) {
         return new RowChange(
-                state, reason, nextAttempt, expiresAt, failedSince, text, waiting, raisesAlert, awaited, triggered);
+                state,
+                reason,
+                nextAttempt,
+                expiresAt,
+                failedSince,
+                text,
+                waiting,
+                raisesAlert,
+                awaited,
+                triggered,
+                yieldsTo);
     }
 
     /**
@@ -126,12 +139,22 @@ public record RowChange(
 
     public RowChange withNextAttempt(OffsetDateTime time) {
         return new RowChange(
-                state, reason, time, expiresAt, failedSince, error, waiting, raisesAlert, awaited, triggered);
+                state, reason, time, expiresAt, failedSince, error, waiting, raisesAlert, awaited, triggered, yieldsTo);
     }
 
     public RowChange withWaitTimes(@Nullable WaitTimes times) {
         return new RowChange(
-                state, reason, nextAttempt, expiresAt, failedSince, error, times, raisesAlert, awaited, triggered);
+                state,
+                reason,
+                nextAttempt,
+                expiresAt,
+                failedSince,
+                error,
+                times,
+                raisesAlert,
+                awaited,
+                triggered,
+                yieldsTo);
     }
 
     public RowChange raisingAlert() {
@@ -145,12 +168,43 @@ public record RowChange(
                 waiting,
                 /* raisesAlert= */ true,
                 awaited,
-                triggered);
+                triggered,
+                yieldsTo);
     }
 
     /** Returns a copy with the lookup keys by which a new event subscription finds and reopens the waiting row. */
     public RowChange awaiting(@Nullable MatchKeys other) {
         return new RowChange(
-                state, reason, nextAttempt, expiresAt, failedSince, error, waiting, raisesAlert, other, triggered);
+                state,
+                reason,
+                nextAttempt,
+                expiresAt,
+                failedSince,
+                error,
+                waiting,
+                raisesAlert,
+                other,
+                triggered,
+                yieldsTo);
+    }
+
+    public RowChange yieldingTo(long older) {
+        return new RowChange(
+                state,
+                reason,
+                nextAttempt,
+                expiresAt,
+                failedSince,
+                error,
+                waiting,
+                raisesAlert,
+                awaited,
+                triggered,
+                older);
+    }
+
+    /** Returns whether the rows that yield to this row should ask again. */
+    public boolean releasesOthers() {
+        return state != MessageState.OPEN || reason != Reason.YIELDING;
     }
 }

@@ -132,6 +132,11 @@
             <property name="predicate" value="STATE_ in ('OPEN', 'WAITING', 'PARKED') and MATCH_KEY_ is null"/>
         </include>
     </sql>
+    <sql id="byOlderRow">
+        <include refid="pubsub.indexed">
+            <property name="index" value="YIELDS"/><property name="predicate" value="YIELDS_TO_ is not null"/>
+        </include>
+    </sql>
     <sql id="byFinishTime">
         <include refid="pubsub.indexed">
             <property name="index" value="DONE"/><property name="predicate" value="FINISHED_AT_ is not null"/>

@@ -248,7 +248,7 @@
         <include refid="pubsub.select"/> r.ID_, r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.ORDER_KEY_, r.MESSAGE_ID_, r.EVENT_KEY_,
             r.CORRELATION_KEY_,
             case when r.REASON_ in ('NO_MATCH', 'NO_EVENT_DEFINITION', 'SUSPENDED', 'HELD_BACK', 'FILTERED',
-                    'PROCESS_FAILED', 'INFRASTRUCTURE_FAILED', 'IN_WORK')
+                    'PROCESS_FAILED', 'INFRASTRUCTURE_FAILED', 'IN_WORK', 'YIELDING')
                 then r.REASON_ end REASON_,
             r.ATTEMPTS_,
             <include refid="pubsub.timestamp"><property name="column" value="r.PUBLISHED_AT_"/></include> PUBLISHED_AT_,
@@ -373,10 +373,11 @@
             TRIGGERED_ = #{change.triggered.json,javaType=string,jdbcType=VARCHAR},
             WAITING_SINCE_ = <include refid="pubsub.instant"><property name="parameter" value="change.waiting.since"/></include>,
             ALARMED_AT_ = <include refid="pubsub.instant"><property name="parameter" value="change.waiting.alarmedAt"/></include>,
+            YIELDS_TO_ = #{change.yieldsTo,javaType=long,jdbcType=BIGINT},
             FINISHED_AT_ = case when #{change.state} in ('DONE', 'DISCARDED') then current_timestamp(6) else null end,
             FINISHED_BY_ = case when #{change.state} = 'DISCARDED' then #{by,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForUser}
                 else coalesce(#{by,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForUser}, FINISHED_BY_) end
-        where <include refid="asSeen"/>
+        where <include refid="asSeen"/> <if test="change.releasesOthers()">and AWAITED_ is null</if>
     </update>
 
     <!-- What "change" writes for RowChange.delivered, with half the parameters and none of the conversions. -->
@@ -386,8 +387,8 @@
             NEXT_ATTEMPT_ = <include refid="pubsub.statementTime"/>,
             INSTANCE_ID_ = #{triggered.firstInstance,javaType=string,jdbcType=VARCHAR},
             TRIGGERED_ = #{triggered.json,javaType=string,jdbcType=VARCHAR},
-            REASON_ = null, EXPIRES_AT_ = null, FAILED_SINCE_ = null, WAITING_SINCE_ = null, ALARMED_AT_ = null
-        where <include refid="asSeen"/>
+            REASON_ = null, EXPIRES_AT_ = null, FAILED_SINCE_ = null, WAITING_SINCE_ = null, ALARMED_AT_ = null, YIELDS_TO_ = null
+        where <include refid="asSeen"/> and AWAITED_ is null
     </update>
 
     <sql id="ofLane">
@@ -502,7 +503,7 @@
 
     <update id="hold">
         update ${prefix}FLW_PUBSUB_INBOX
-        set RECHECK_ = <include refid="recheck"/>, STATE_ = 'WAITING', REASON_ = 'HELD_BACK', NEXT_ATTEMPT_ = null
+        set RECHECK_ = <include refid="recheck"/>, STATE_ = 'WAITING', REASON_ = 'HELD_BACK', NEXT_ATTEMPT_ = null, YIELDS_TO_ = null
         where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = 'OPEN' and ID_ in
         <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
     </update>

@@ -286,7 +286,7 @@
         <include refid="pubsub.select"/> 'OPEN' STATE_, <include refid="age"/> from (
             <foreach collection="channels" item="c" index="i" separator=" union all ">
             select greatest(min(UNSCHEDULED_), coalesce(min(FAILED_SINCE_), min(UNSCHEDULED_))) AT_ from (
-                select ORDER_KEY_, FAILED_SINCE_, case when NEXT_ATTEMPT_ is null then RECEIVED_AT_ end UNSCHEDULED_
+                select ORDER_KEY_, FAILED_SINCE_, case when NEXT_ATTEMPT_ is null or REASON_ = 'YIELDING' then RECEIVED_AT_ end UNSCHEDULED_
                 from <include refid="pubsub.openByLane"><property name="row" value="i"/></include>
                 where CHANNEL_KEY_ = #{c.key} and CHANNEL_TENANT_ID_ = #{c.tenantId}
                     and STATE_ = 'OPEN' and <include refid="pubsub.anyOrderKey"/> and <include refid="isNotPaused"/>

@@ -131,6 +131,28 @@
         order by i.PUBLISHED_AT_, i.ID_
     </select>
 
+    <update id="markAwaited">update ${prefix}FLW_PUBSUB_INBOX set AWAITED_ = 1 where ID_ = #{id} and AWAITED_ is null</update>
+
+    <update id="clearAwaited">update ${prefix}FLW_PUBSUB_INBOX set AWAITED_ = null where ID_ = #{id} and AWAITED_ = 1</update>
+
+    <select id="yieldingTo" resultType="io.github.flowablepubsub.store.InboxMapper$WaitingRow" flushCache="true">
+        <include refid="pubsub.selectByList"/> ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_
+        from <include refid="pubsub.byOlderRow"><property name="row" value="i"/></include>
+        where YIELDS_TO_ in <foreach collection="many" item="v" open="(" separator="," close=")">#{v}</foreach>
+            and YIELDS_TO_ is not null and concat(STATE_, '') = 'OPEN'
+    </select>
+
+    <update id="wake">
+        <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX set YIELDS_TO_ = null,
+            NEXT_ATTEMPT_ = case when STATE_ = 'OPEN' and REASON_ = 'YIELDING' and NEXT_ATTEMPT_ > <include refid="pubsub.statementTime"/>
+                then current_timestamp(6) else NEXT_ATTEMPT_ end
+        where ID_ in <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+    </update>
+
+    <select id="yieldsTo" resultType="long" flushCache="true">
+        select YIELDS_TO_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id}
+    </select>
+
     <insert id="addPartKeysOfNew">
         insert into ${prefix}FLW_PUBSUB_MATCH_KEY (INBOX_ID_, EVENT_KEY_, CONFIGURATION_) values
         <foreach collection="parts" item="p" separator=",">

@@ -144,6 +144,19 @@ abstract class JourneyContract {
         }
     }
 
+    @Test
+    void aCancellationYieldsToAnOlderPaymentAndIsWokenByItsDelivery() {
+        Rivals orders = new Rivals(lab(), "yielding").withEvents();
+        String order = orders.pause(orders.pay).start("1");
+        orders.stored(orders.pay, "1");
+        InboxTable.Row cancellation = orders.yielding(orders.publish(orders.cancel, "1"));
+
+        orders.resume(orders.pay);
+
+        lab().inbox.messageInState(cancellation.messageId(), "WAITING");
+        assertThat(orders.tasks(order)).containsExactly("paid");
+    }
+
     private void assertFoundForItsInstance(Rivals orders, String payment, String instance, String other) {
         orders.pause(orders.pay);
         InboxTable.Row row = lab().inbox.messageInState(lab().publish(orders.pay, payment), "OPEN");

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.lab;
 
 import static io.github.flowablepubsub.lab.Models.flow;
 import static io.github.flowablepubsub.lab.Models.userTask;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause.Scope;
@@ -97,6 +98,23 @@ public final class Rivals {
     /** Publishes a message on a paused channel, and returns its row. */
     public InboxTable.Row stored(String channel, String order) {
         return lab.inbox.messageInState(publish(channel, order), "OPEN");
+    }
+
+    /** Waits until a message has had its attempt, and asserts that it yields. It then goes on only if it is woken. */
+    public InboxTable.Row yielding(String messageId) {
+        String row = "MESSAGE_ID_ = '" + messageId + "'";
+        String toRow = row + " and YIELDS_TO_ is not null";
+        Lab.eventually("an attempt", () -> !lab.inbox
+                .rows(toRow + " or " + row + " and STATE_ <> 'OPEN'")
+                .isEmpty());
+        assertThat(lab.inbox.rows(row).get(0).reason()).isEqualTo("YIELDING");
+        String later = "current_timestamp + interval '1' hour";
+        String notDue = " and NEXT_ATTEMPT_ > current_timestamp + interval '1' second";
+        Lab.eventually(
+                "a poll to put off",
+                () -> lab.inbox.sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = " + later + " where " + toRow + notDue)
+                        == 1);
+        return lab.inbox.rows(row).get(0);
     }
 
     public Rivals pause(String channel) {

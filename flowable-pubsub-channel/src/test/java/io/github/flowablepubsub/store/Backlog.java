@@ -90,13 +90,22 @@ final class Backlog {
                         + added + (size == 0 ? "" : " and ORDER_KEY_ like concat(MESSAGE_ID_, '%')"));
         database.update("insert into FLW_PUBSUB_DEDUP (CHANNEL_KEY_, DEDUP_KEY_, MESSAGE_ID_)"
                 + " select CHANNEL_KEY_, DEDUP_KEY_, MESSAGE_ID_" + added);
+        // The rows of one lane are all meant for the first instance, by their whole key. The early ones have part keys.
+        database.update(
+                "update FLW_PUBSUB_INBOX set MATCH_KEY_ = concat(case when ORDER_KEY_ like concat(MESSAGE_ID_, '%')"
+                        + " then MESSAGE_ID_ else '" + firstInstance() + "' end, '/" + EVENT
+                        + "'), YIELDS_TO_ = case when"
+                        + " STATE_ = 'OPEN' then ID_ - " + KINDS.size() + " end where ID_ >= " + id(Kind.DUE, size));
+        database.update("insert into FLW_PUBSUB_MATCH_KEY (INBOX_ID_, EVENT_KEY_, CONFIGURATION_)"
+                + " select ID_, '#part', concat('part/', MESSAGE_ID_)" + added + " and REASON_ = 'NO_MATCH'");
         for (String key : List.of("MESSAGE_ID_", "'" + SHARED_KEY + "'")) {
             database.update("insert into FLW_PUBSUB_MATCH_KEY (INBOX_ID_, EVENT_KEY_, CONFIGURATION_)"
                     + " select ID_, EVENT_KEY_, " + key + added + " and REASON_ in ('NO_MATCH', 'SUSPENDED')");
         }
         String due = added + " and STATE_ = 'OPEN' and ORDER_KEY_ like concat(MESSAGE_ID_, '%')";
-        database.update("insert into ACT_RU_EXECUTION (ID_, PROC_DEF_ID_, REV_, SUSPENSION_STATE_)"
-                + " select MESSAGE_ID_, CHANNEL_KEY_, 1, 1" + due);
+        database.update(
+                "insert into ACT_RU_EXECUTION (ID_, PROC_INST_ID_, ROOT_PROC_INST_ID_, PROC_DEF_ID_, REV_, SUSPENSION_STATE_)"
+                        + " select MESSAGE_ID_, MESSAGE_ID_, MESSAGE_ID_, CHANNEL_KEY_, 1, 1" + due);
         database.update("insert into ACT_RU_VARIABLE (ID_, EXECUTION_ID_, PROC_INST_ID_, TEXT_, TYPE_, NAME_)"
                 + " select MESSAGE_ID_, MESSAGE_ID_, MESSAGE_ID_, MESSAGE_ID_, 'string', 'order'" + due);
         database.update(
@@ -141,6 +150,11 @@ final class Backlog {
                         past,
                         past)
                 + " from NUMBERS";
+    }
+
+    /** Returns the id of the instance for which all rows are meant that share a lane. */
+    String firstInstance() {
+        return name(Kind.DUE, 0);
     }
 
     private String prefix(Kind kind) {

@@ -53,8 +53,8 @@ final class GrownTables {
                         .formatted(PROCESS));
         database.update(
                 """
-                insert into ACT_RU_EXECUTION (ID_, PROC_INST_ID_, PROC_DEF_ID_, ACT_ID_, BUSINESS_KEY_, SUSPENSION_STATE_)
-                select concat('i', N), concat('i', N), '%s', 'wait', concat('i', N), 1 from NUMBERS
+                insert into ACT_RU_EXECUTION (ID_, PROC_INST_ID_, ROOT_PROC_INST_ID_, PROC_DEF_ID_, ACT_ID_, BUSINESS_KEY_, SUSPENSION_STATE_)
+                select concat('i', N), concat('i', N), concat('i', N), '%s', 'wait', concat('i', N), 1 from NUMBERS
                 """
                         .formatted(PROCESS));
         for (String name : VARIABLES) {

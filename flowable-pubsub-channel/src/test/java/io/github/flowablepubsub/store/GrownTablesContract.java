@@ -169,6 +169,14 @@ abstract class GrownTablesContract {
     }
 
     private static List<Query> singleRows() {
+        var ofTwoInstances = new OrderMapper.Search(
+                List.of(GrownTables.instance(0), GrownTables.instance(1)),
+                List.of("case"),
+                List.of(),
+                InboxFixture.NOON,
+                0,
+                List.of(OlderMessage.Kind.OPEN, OlderMessage.Kind.NO_MATCH),
+                List.of());
         List<ChannelId> channels =
                 TENANTS.stream().map(tenant -> new ChannelId(CHANNEL, tenant)).toList();
         return List.of(
@@ -177,6 +185,8 @@ abstract class GrownTablesContract {
                         .containsExactlyElementsOf(channels)),
                 query("receiversByBusinessKey", FEW, 1, sql -> engine(sql)
                         .receiversByBusinessKey(MESSAGE, PROCESS, GrownTables.instance(1), null)),
+                query("older", 2 * FEW, 0, sql -> sql.getMapper(OrderMapper.class)
+                        .older(ofTwoInstances, NAMES, true, null, List.of())),
                 query("starts", FEW, 0, sql -> engine(sql).starts(MESSAGE, PROCESS, null)));
     }
 

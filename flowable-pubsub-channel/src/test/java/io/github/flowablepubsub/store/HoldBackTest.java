@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class HoldBackTest {
 
-    /** More than two of the pages that {@link InboxMapper#holdBack} updates. */
+    /** More than two of the pages that {@link InboxSession#holdBack} updates. */
     private static final int MANY = 1001;
 
     @Test
@@ -20,7 +20,7 @@ class HoldBackTest {
             InboxRow head = fixture.head(channel, "one");
 
             fixture.call(session -> {
-                session.inbox().holdBack(head);
+                session.holdBack(head);
                 return head;
             });
 

@@ -267,7 +267,7 @@ interface LaneContract {
         assertThat(blocked.messageId()).isEqualTo("same moment");
         assertThat(blocked.isBehindSameEvent()).isTrue();
         fixture().call(session -> {
-            session.inbox().holdBack(blocked);
+            session.holdBack(blocked);
             return blocked;
         });
         assertThat(states(channel))

@@ -10,6 +10,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.Backlog.Kind;
+import java.time.OffsetDateTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ final class PathStatements {
         statements.sweep();
         statements.claim();
         statements.deliver();
+        statements.order();
         statements.wake();
         statements.cleanUp();
         statements.queryTheEngine();
@@ -137,6 +139,35 @@ final class PathStatements {
         calls.put("addMatchKeys", () -> inbox.addMatchKeys(seen.id(), Backlog.EVENT, List.of("new")));
         calls.put("removeWakeUpKeys", () -> inbox.removeWakeUpKeys(backlog.id(Kind.EARLY)));
         calls.put("removeMatchKeys", () -> inbox.removeMatchKeys(List.of(backlog.id(Kind.EARLY))));
+    }
+
+    private void order() {
+        OrderMapper order = sql.getMapper(OrderMapper.class);
+        long row = backlog.id(Kind.BUSY);
+        for (OffsetDateTime before : List.of(NOON.minusYears(20), NOON.plusYears(10))) {
+            var search = new OrderMapper.Search(
+                    List.of(backlog.firstInstance(), backlog.names(Kind.DUE).get(0)),
+                    List.of(),
+                    List.of("process/wait"),
+                    before,
+                    row,
+                    List.of(OlderMessage.Kind.OPEN, OlderMessage.Kind.HELD_BACK, OlderMessage.Kind.PARKED),
+                    List.of());
+            calls.put("older, " + before, () -> order.older(search, List.of("order"), true, null, List.of()));
+        }
+        NewMessage message =
+                InboxFixture.message(channel, backlog.names(Kind.DUE).get(0), "new");
+        calls.put("addPartKeysOfNew", () -> order.addPartKeysOfNew(List.of(new OrderMapper.PartKey(message, "new"))));
+        calls.put("addPartKeys", () -> order.addPartKeys(row, List.of("new")));
+        calls.put("removePartKeys", () -> order.removePartKeys(row));
+        calls.put("setMatchKey", () -> order.setMatchKey(row, "new"));
+        calls.put("unkeyed", () -> order.unkeyed(MessageState.OPEN, 0, BATCH));
+        calls.put("lockUnkeyed", () -> order.lockUnkeyed(row));
+        calls.put("markAwaited", () -> order.markAwaited(row));
+        calls.put("clearAwaited", () -> order.clearAwaited(row));
+        calls.put("yieldingTo", () -> order.yieldingTo(backlog.ids(Kind.BUSY)));
+        calls.put("wake", () -> order.wake(backlog.ids(Kind.BUSY), 0));
+        calls.put("yieldsTo", () -> order.yieldsTo(row));
     }
 
     private void wake() {

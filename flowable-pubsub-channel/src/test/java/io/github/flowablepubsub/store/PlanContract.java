@@ -39,7 +39,7 @@ abstract class PlanContract {
 
     private static final String COLUMNS = "CHANNEL_TENANT_ID_, TENANT_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_,"
             + " STATE_, REASON_, ATTEMPTS_, NEXT_ATTEMPT_, EXPIRES_AT_, FINISHED_AT_, PAYLOAD_, ATTRIBUTES_,"
-            + " PUBLISHED_AT_, RECEIVED_AT_, CHANNEL_KEY_";
+            + " PUBLISHED_AT_, RECEIVED_AT_, CHANNEL_KEY_, MATCH_KEY_";
 
     private final TestDatabase kind;
     private final ChannelId channel = new ChannelId("fill", "");
@@ -74,6 +74,10 @@ abstract class PlanContract {
                 + " where MESSAGE_ID_ like 'done%'");
         sql("update FLW_PUBSUB_INBOX set ORDER_KEY_ = 'stuck' where MESSAGE_ID_ like 'parked%'");
         fixture().stored(channel, "free", "free", "e");
+        sql("update FLW_PUBSUB_INBOX set MATCH_KEY_ = 'hash/e'");
+        sql("insert into ACT_RU_EXECUTION (ID_, ROOT_PROC_INST_ID_) values ('root', 'root')");
+        sql("insert into ACT_RU_EVENT_SUBSCR (ID_, EXECUTION_ID_, EVENT_TYPE_, CONFIGURATION_, CREATED_)"
+                + " values ('wait', 'root', 'e', 'hash', CURRENT_TIMESTAMP)");
         measure(few);
         for (int i = 0; i < DOUBLINGS; i++) {
             sql("insert into FLW_PUBSUB_INBOX (MESSAGE_ID_, ORDER_KEY_, " + COLUMNS + ") select concat(MESSAGE_ID_, '."
@@ -125,6 +129,7 @@ abstract class PlanContract {
                         OperatorMapper.class,
                         "parkedAndJobs",
                         Map.of("afterRow", 0L, "afterJob", "a", "lastJob", "z", "limit", FEW)));
+        measureOlder(costs, cost);
         measureLooks(costs, cost);
         measureState(costs, cost);
         measureTimerHold(costs, cost);
@@ -186,6 +191,25 @@ abstract class PlanContract {
         assertGrowsByNoMoreThan(20, "open message of a key");
         // The newest thousand rows, in the index, the table and the subquery's result.
         assertGrowsByNoMoreThan(3100, "late arrivals");
+    }
+
+    private static void measureOlder(Map<String, Long> costs, StatementCost cost) {
+        List<OlderMessage.Kind> kinds =
+                List.of(OlderMessage.Kind.OPEN, OlderMessage.Kind.NO_MATCH, OlderMessage.Kind.PARKED);
+        for (int years : List.of(-1, 1)) {
+            var search = new OrderMapper.Search(
+                    List.of("root"), List.of(), List.of(), InboxFixture.NOON.plusYears(years), 0, kinds, List.of());
+            Map<String, Object> parameters = new HashMap<>(Map.of(
+                    "search", search, "variables", List.of("v"), "businessKeys", true, "exceptChannels", List.of()));
+            costs.put(
+                    years < 0 ? "no older message" : "older messages", cost.of(OrderMapper.class, "older", parameters));
+        }
+    }
+
+    @Test
+    void findingTheOlderMessagesOfAnInstanceReadsNeitherItsBacklogNorItsHistory() {
+        assertGrowsByNoMoreThan(60, "older messages");
+        assertGrowsByNoMoreThan(60, "no older message");
     }
 
     private void measureLooks(Map<String, Long> costs, StatementCost cost) {

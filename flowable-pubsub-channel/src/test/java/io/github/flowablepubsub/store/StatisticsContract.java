@@ -120,7 +120,8 @@ abstract class StatisticsContract {
 
     @Test
     void everyStatementOfInboxAndRetentionIsMeasured() {
-        List<String> statements = Stream.of(InboxMapper.class, LeftoverMapper.class, CleanupMapper.class)
+        List<String> statements = Stream.of(
+                        InboxMapper.class, OrderMapper.class, LeftoverMapper.class, CleanupMapper.class)
                 .flatMap(mapper -> Stream.of(mapper.getMethods()))
                 .filter(method -> Modifier.isAbstract(method.getModifiers()))
                 .map(Method::getName)

@@ -3,7 +3,6 @@ package io.github.flowablepubsub.delivery.correlation;
 import io.github.flowablepubsub.channel.pipeline.ParsedMessage;
 import io.github.flowablepubsub.inbox.Reason;
 import java.time.OffsetDateTime;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,12 +14,8 @@ interface Correlation {
     /** The second step of a delivery, which follows the search for receivers. */
     interface Trigger {
 
-        /**
-         * Triggers the receivers that were found, or returns why it can't.
-         *
-         * @param isNext checks that no older message with the same order key must go first
-         */
-        Outcome run(BooleanSupplier isNext);
+        /** Triggers the receivers that were found, or returns why it can't. */
+        Outcome run(Turn turn);
     }
 
     /**

@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.eventregistry.api.EventRegistryProcessingInfo;
@@ -56,10 +55,16 @@ public class Correlator {
             MessageReader reader,
             EventDefinitions definitions,
             Tracing tracing,
-            Ignored ignored) {
+            Ignored ignored,
+            OlderMessages olderMessages,
+            CatchingUp catchingUp) {
         this.receivers = new Receivers(engine);
         this.appConsumers = new AppConsumers(eventRegistry);
-        this.checks = new TriggerChecks(channels, receivers, new ModelMismatches(receivers, definitions, ignored));
+        this.checks = new TriggerChecks(
+                channels,
+                receivers,
+                new ModelMismatches(receivers, definitions, ignored),
+                new InstanceOrder(receivers, channels, olderMessages, catchingUp));
         ReceiverSearch search = new ReceiverSearch(receivers, definitions, appConsumers, checks);
         this.bySubscriptions = new SubscriptionCorrelation(search);
         this.byLookup = new LookupCorrelation(new DelegateExpressions(eventRegistry), definitions, receivers, checks);
@@ -121,7 +126,7 @@ public class Correlator {
     /**
      * Finds the message's receivers, locks their instances, and triggers them.
      *
-     * @param isNext checks that no older message with the same order key must go first. It is called after the search
+     * @param turn knows whether an older message must go first. It is asked after the search
      *     for receivers, so that it sees every event subscription that the search saw
      * @param beforeDelivery runs before the look-up, the claim check, the receivers or the application's event consumers are called,
      *     so that later failures can be attributed to them. It throws if the delivery has timed out
@@ -129,12 +134,11 @@ public class Correlator {
      * @throws InstanceBusyException if another delivery runs in one of the instances
      * @throws RuntimeException if the delivery failed; let it propagate, so that the partial effects are rolled back
      */
-    public Outcome correlate(
-            PendingMessage pending, InstanceLocks locks, BooleanSupplier isNext, Runnable beforeDelivery) {
+    public Outcome correlate(PendingMessage pending, InstanceLocks locks, Turn turn, Runnable beforeDelivery) {
         RegisteredChannel channel = pending.parsed().channel();
         CurrentDelivery.begin(channel.id(), pending.parsed().incoming().messageId());
         Trigger trigger = searchAndLock(pending, locks, beforeDelivery);
-        return traced(channel, pending.parsed().incoming(), () -> trigger.run(isNext));
+        return traced(channel, pending.parsed().incoming(), () -> trigger.run(turn));
     }
 
     /**
@@ -148,7 +152,7 @@ public class Correlator {
         } catch (InstanceBusyException e) {
             throw e;
         } catch (RuntimeException | Error e) {
-            return isNext -> {
+            return turn -> {
                 throw e;
             };
         }

@@ -10,6 +10,7 @@ import io.github.flowablepubsub.store.InstanceLockMapper.LockTimeout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +101,15 @@ public final class InstanceLocks implements AutoCloseable {
     /** Returns whether the delivery has asked for a lock. Any thread may call this. */
     public boolean wereRequested() {
         return largestRequest > 0;
+    }
+
+    /**
+     * Returns the exception by which a delivery that has locked its instance waits for it all the same. It is treated
+     * as if another node had the lock: its own release must not retry it at once, and nobody may tell it when to.
+     */
+    public InstanceBusyException postpone() {
+        lockedOnOtherNode = true;
+        return new InstanceBusyException(Collections.min(locked), /* onOtherNode= */ true);
     }
 
     Audience audience() {

@@ -62,17 +62,16 @@ final class LookupCorrelation implements Correlation {
         ParsedMessage message = pending.parsed();
         ReadResult reading = readWithCurrentDefinitions(message);
         if (!(reading instanceof ReadResult.Events read)) {
-            return isNext -> isNext.getAsBoolean() ? Outcome.withoutEvents(reading) : new Outcome.NotNext();
+            return turn -> turn.isNext() ? Outcome.withoutEvents(reading) : new Outcome.NotNext();
         }
         beforeApplicationCode.run();
         Answer answer = InstanceLocks.search(
                 () -> find(message, read.events()), found -> locks.lockProcessInstances(instances(found.deliveries())));
         if (answer.deliveries().isEmpty()) {
             // An early message overtakes nothing, so the look-up is not asked about the older ones.
-            return isNext -> early(message.channel(), read, answer);
+            return turn -> early(message.channel(), read, answer);
         }
-        return isNext ->
-                isNext.getAsBoolean() ? deliver(pending, answer, locks, beforeApplicationCode) : new Outcome.NotNext();
+        return turn -> turn.isNext() ? deliver(pending, answer, locks, beforeApplicationCode) : new Outcome.NotNext();
     }
 
     private ReadResult readWithCurrentDefinitions(ParsedMessage message) {
@@ -183,7 +182,7 @@ final class LookupCorrelation implements Correlation {
 
     private Outcome deliver(PendingMessage message, Answer answer, InstanceLocks locks, Runnable beforeAction) {
         Outcome objection =
-                checks.beforeTrigger(message.parsed().channel(), Found.NONE, message.row(), message.enteredFor());
+                checks.beforeTrigger(message.parsed().channel(), Found.NONE, message.row(), message.enteredFor(), null);
         if (objection != null) {
             return objection;
         }

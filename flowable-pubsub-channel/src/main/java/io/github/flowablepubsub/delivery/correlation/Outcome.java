@@ -5,6 +5,7 @@ import io.github.flowablepubsub.channel.pipeline.ReadResult;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.MatchKeys;
+import io.github.flowablepubsub.store.OlderMessage;
 import io.github.flowablepubsub.store.Triggered;
 import io.github.flowablepubsub.support.Texts;
 import java.util.Set;
@@ -26,12 +27,19 @@ public sealed interface Outcome {
      * @param error the cause, for an operator
      * @param awaited identifies the event subscriptions whose creation wakes the waiting message; null if no receiver
      *     was searched for, or the message need not wait
+     * @param yieldsTo the older message whose end wakes a yielding message; null if it must ask again by itself
      */
-    record Undelivered(Reason reason, ErrorText error, @Nullable MatchKeys awaited, Detail detail) implements Outcome {
+    record Undelivered(
+            Reason reason, ErrorText error, @Nullable MatchKeys awaited, Detail detail, @Nullable OlderMessage yieldsTo)
+            implements Outcome {
+
+        public Undelivered(Reason reason, ErrorText error, @Nullable MatchKeys awaited, Detail detail) {
+            this(reason, error, awaited, detail, null);
+        }
 
         Undelivered withHint(String hint) {
             ErrorText text = reason == Reason.UNREADABLE ? error.withDetails(hint) : error.withSuffix(". " + hint);
-            return new Undelivered(reason, text, awaited, detail);
+            return new Undelivered(reason, text, awaited, detail, yieldsTo);
         }
     }
 
@@ -57,6 +65,15 @@ public sealed interface Outcome {
 
     static Undelivered undelivered(Reason reason, ErrorText error, @Nullable MatchKeys awaited) {
         return new Undelivered(reason, error, awaited, Detail.NONE);
+    }
+
+    /**
+     * Returns the outcome of a message that has a receiver, but lets something earlier go first.
+     *
+     * @param older null if that is not a stored message; the message then asks again within seconds
+     */
+    static Undelivered yielding(String why, @Nullable OlderMessage older) {
+        return new Undelivered(Reason.YIELDING, ErrorText.of(why), null, Detail.NONE, older);
     }
 
     static Undelivered failedPermanently(ErrorText error) {

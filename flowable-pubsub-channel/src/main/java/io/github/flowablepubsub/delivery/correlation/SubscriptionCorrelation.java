@@ -39,10 +39,11 @@ final class SubscriptionCorrelation implements Correlation {
     public Trigger findAndLock(PendingMessage pending, InstanceLocks locks, Runnable beforeDelivery) {
         Found found =
                 ReceiverSearch.underLocks(locks, () -> findWithCurrentDefinitions(pending, locks), Found::receivers);
-        return isNext -> isNext.getAsBoolean() ? trigger(pending, found, locks, beforeDelivery) : new Outcome.NotNext();
+        return turn -> turn.isNext() ? trigger(pending, found, locks, turn, beforeDelivery) : new Outcome.NotNext();
     }
 
-    private Outcome trigger(PendingMessage pending, Found found, InstanceLocks locks, Runnable beforeDelivery) {
+    private Outcome trigger(
+            PendingMessage pending, Found found, InstanceLocks locks, Turn turn, Runnable beforeDelivery) {
         RegisteredChannel channel = pending.parsed().channel();
         Incoming message = pending.parsed().incoming();
         if (found.rejection() == null && channel.config().claimCheckDelegateExpression() != null) {
@@ -55,7 +56,7 @@ final class SubscriptionCorrelation implements Correlation {
                 throw new LostRaceException("An event was deployed again while the message was read");
             }
         }
-        Outcome rejection = checks.beforeTrigger(channel, found, pending.row(), pending.enteredFor());
+        Outcome rejection = checks.beforeTrigger(channel, found, pending.row(), pending.enteredFor(), turn);
         if (rejection != null) {
             return rejection;
         }

@@ -54,20 +54,22 @@ public final class TriggerChecks {
      * @param row null unless the stage is {@code TRIGGER}, and also in a preview and in an operator's delivery
      * @param entered the wait for which an operator entered the message, if any
      * @param reopened null unless the stage is {@code REOPENED}
+     * @param turn null if the row is
      */
     record Subject(
             RegisteredChannel channel,
             Found found,
             @Nullable InboxRow row,
             @Nullable EnteredFor entered,
-            @Nullable InboxMessage reopened) {}
+            @Nullable InboxMessage reopened,
+            @Nullable Turn turn) {}
 
-    /** The rule must run no SQL for an ordinary message, which finds its receiver waiting. */
+    /** The rule must run no SQL for an ordinary message, which finds its instance's only wait. */
     private record Check(Stage stage, Function<Subject, @Nullable Undelivered> rule, List<Action> overruledBy) {}
 
     private final List<Check> checks;
 
-    TriggerChecks(ChannelRegistry channels, Receivers receivers, ModelMismatches model) {
+    TriggerChecks(ChannelRegistry channels, Receivers receivers, ModelMismatches model, InstanceOrder order) {
         checks = List.of(
                 // Both actions overrule it, but only for a message that it has parked. CopyRule knows that.
                 new Check(Stage.REOPENED, subject -> copy(subject, channels), List.of()),
@@ -76,32 +78,38 @@ public final class TriggerChecks {
                 // Before the model's checks, because a retry overrules it whatever the message was parked for.
                 new Check(Stage.TRIGGER, each(new Leftovers(receivers)::check), List.of(Action.RETRY, Action.DELIVER)),
                 new Check(Stage.TRIGGER, each(model::missingCorrelation), List.of(Action.DELIVER)),
-                new Check(Stage.TRIGGER, each(model::unknownField), List.of()));
+                new Check(Stage.TRIGGER, each(model::unknownField), List.of()),
+                // Last, because a message that is parked needs no turn. A retried message keeps its place in time.
+                new Check(Stage.TRIGGER, order::check, List.of(Action.DELIVER)));
     }
 
     /** A retry has opened the row, and an operator's delivery finds it parked. */
     public @Nullable Undelivered beforeSearch(RegisteredChannel channel, InboxMessage reopened) {
         Action action = reopened.state() == MessageState.PARKED ? Action.DELIVER : Action.RETRY;
-        return run(Stage.REOPENED, action, new Subject(channel, Found.NONE, null, null, reopened));
+        return run(Stage.REOPENED, action, new Subject(channel, Found.NONE, null, null, reopened, null));
     }
 
     @Nullable
     Undelivered inSearch(RegisteredChannel channel, Found found) {
-        return run(Stage.SEARCH, Action.NONE, new Subject(channel, found, null, null, null));
+        return run(Stage.SEARCH, Action.NONE, new Subject(channel, found, null, null, null, null));
     }
 
     /** Also returns the search's own rejection. The row is null in a preview. */
     @Nullable
     Undelivered beforeTrigger(
-            RegisteredChannel channel, Found found, @Nullable InboxRow row, @Nullable EnteredFor entered) {
+            RegisteredChannel channel,
+            Found found,
+            @Nullable InboxRow row,
+            @Nullable EnteredFor entered,
+            @Nullable Turn turn) {
         Action action = row != null && row.isNewOrReopened() && row.hasError() ? Action.RETRY : Action.NONE;
-        Undelivered objection = run(Stage.TRIGGER, action, new Subject(channel, found, row, entered, null));
+        Undelivered objection = run(Stage.TRIGGER, action, new Subject(channel, found, row, entered, null, turn));
         return objection == null ? found.rejection() : objection;
     }
 
     @Nullable
     Undelivered forChosenReceiver(RegisteredChannel channel, Target chosen) {
-        Subject subject = new Subject(channel, new Found(List.of(chosen), List.of(), null), null, null, null);
+        Subject subject = new Subject(channel, new Found(List.of(chosen), List.of(), null), null, null, null, null);
         Undelivered objection = run(Stage.SEARCH, Action.DELIVER, subject);
         return objection == null ? run(Stage.TRIGGER, Action.DELIVER, subject) : objection;
     }

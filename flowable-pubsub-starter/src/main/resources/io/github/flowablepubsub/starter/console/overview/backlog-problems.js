@@ -110,6 +110,9 @@ function causeOf(open) {
   if (running > 0) {
     return `The channel has ${count(running, "message")} in a long-running step.`;
   }
+  if (open.some(({ reason }) => reason === "YIELDING")) {
+    return "Messages wait for something earlier in their instances. Their pages say for what.";
+  }
   return open.some(isFailing)
     ? "Messages may be queued behind the failing ones of their keys."
     : "If the count does not fall, check that a node runs the relay.";

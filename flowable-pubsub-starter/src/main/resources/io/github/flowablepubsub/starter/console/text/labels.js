@@ -8,6 +8,7 @@ const REASONS = {
   NO_MATCH: "No receiver found",
   SUSPENDED: "Receiver suspended",
   HELD_BACK: "Behind an older message",
+  YIELDING: "Something earlier goes first",
   AMBIGUOUS: "Several receivers",
   UNREADABLE: "Unreadable",
   NO_EVENT_DEFINITION: "Event not deployed",
