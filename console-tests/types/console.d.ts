@@ -233,7 +233,7 @@ type HeldTimer = {
   activity: string;
   activityName?: string;
   due: string;
-  cause: "MESSAGE" | "PAUSE" | "BACKLOG" | "CONSUMER";
+  cause: "MESSAGE" | "PARKED" | "PAUSE" | "BACKLOG" | "CONSUMER";
   channel?: string;
   row?: number;
 };

@@ -84,7 +84,10 @@ test("a discarded message may be the copy of one that another order got", () => 
 test("the timer stands below the headline while the wait's message is held up", () => {
   const waiting = [wait({ endingTimer: { activity: "giveUp", name: "1 hour", due: at(12) } })];
   const deadlines = (given) => diagnose(facts({ waiting, ...given })).deadlines.map(read);
-  const parked = message({ state: "PARKED" });
+  const parked = message({ state: "PARKED", reason: "NO_MATCH" });
+  assert.deepEqual(deadlines({ messages: [{ ...parked, reason: "PROCESS_FAILED" }] }), [
+    "The timer “1 hour” ends this wait at 12:00, unless a message that came in time is still parked.",
+  ]);
   const holding = [
     { messages: [message({ state: "OPEN", reason: "PROCESS_FAILED" })] },
     { pauses: [pause()], failedJobs: [job()] },
@@ -146,6 +149,7 @@ test("a held timer is named once, with what it waits for", () => {
   const held = { job: "j", instance: "i1", activity: "giveUp", due: at(12), channel: "payments" };
   const ends = [
     [{ cause: "MESSAGE", row: 7 }, "a message that came in time is delivered"],
+    [{ cause: "PARKED", row: 7 }, "a parked message that came in time is delivered or discarded"],
     [{ cause: "PAUSE" }, "channel payments is resumed, because a message may have come in time"],
     [
       { cause: "CONSUMER", channel: undefined },

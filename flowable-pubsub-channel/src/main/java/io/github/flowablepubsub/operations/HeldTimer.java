@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param activity id of the timer event
  * @param activityName the timer event's name in the model; null if it has none
  * @param channel key of the channel that the timer waits for; null while this node does not know its channels
- * @param row the inbox row of the message; null unless the cause is {@code MESSAGE}
+ * @param row the inbox row of the message; null unless the cause is {@code MESSAGE} or {@code PARKED}
  */
 public record HeldTimer(
         String job,
@@ -26,14 +26,16 @@ public record HeldTimer(
 
     /** Why a timer is held. */
     public enum Cause {
-        /** An open message for the wait was published before the timer was due. */
+        /** An open or waiting message for the wait was published before the timer was due. */
         MESSAGE,
         /** An operator has paused the channel, and its messages stay in Pub/Sub. */
         PAUSE,
         /** The channel is catching up with messages that were published before the timer was due. */
         BACKLOG,
         /** A consumer of the channel is silent, stuck or can't reach Pub/Sub, or all its consumers have stopped. */
-        CONSUMER
+        CONSUMER,
+        /** A parked message for the wait was published before the timer was due. Retry or discard the message. */
+        PARKED
     }
 
     /**

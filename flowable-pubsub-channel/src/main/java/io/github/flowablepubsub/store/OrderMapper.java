@@ -24,6 +24,8 @@ public interface OrderMapper {
      * @param before the messages must have been published before this time
      * @param beforeRow or at that time, if their row has a lower id than this; 0 for none
      * @param exceptReasons rows with these reasons don't count
+     * @param parkedWithin a parked row counts only if it was received within this many microseconds, and has not
+     *     expired; null if all count
      */
     record Search(
             Collection<String> roots,
@@ -32,7 +34,20 @@ public interface OrderMapper {
             OffsetDateTime before,
             long beforeRow,
             List<OlderMessage.Kind> kinds,
-            Collection<Reason> exceptReasons) {}
+            Collection<Reason> exceptReasons,
+            @Nullable Long parkedWithin) {
+
+        public Search(
+                Collection<String> roots,
+                Collection<String> cases,
+                Collection<String> exceptElements,
+                OffsetDateTime before,
+                long beforeRow,
+                List<OlderMessage.Kind> kinds,
+                Collection<Reason> exceptReasons) {
+            this(roots, cases, exceptElements, before, beforeRow, kinds, exceptReasons, null);
+        }
+    }
 
     /**
      * Runs the query that {@code OlderMessages} describes.

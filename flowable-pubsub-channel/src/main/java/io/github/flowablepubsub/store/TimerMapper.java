@@ -2,6 +2,7 @@ package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.MessageState;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Collection;
@@ -12,6 +13,12 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public interface TimerMapper {
 
+    /** Flowable's handler of the job that fires a timer event of a process. */
+    String PROCESS_TIMER = "trigger-timer";
+
+    /** The same for a case. Flowable's constant is missing without a CMMN engine. */
+    String CASE_TIMER = "cmmn-trigger-timer";
+
     /** How far from a timer's scope the search for waits reaches. */
     enum Reach {
         /** The execution with the given id, and its children. */
@@ -19,11 +26,13 @@ public interface TimerMapper {
         /** The process instance with the given id. */
         INSTANCE,
         /** The root instance with the given id, and all that it calls. */
-        ROOT
+        ROOT,
+        /** The available event listeners of the case instance with the given id. */
+        CASE
     }
 
     /**
-     * An execution, with one of its event subscriptions if it has any.
+     * An execution or plan item instance, with one of its event subscriptions if it has any.
      *
      * @param parent for a called process instance, the execution of the call activity
      */
@@ -41,22 +50,45 @@ public interface TimerMapper {
     /** Returns the executions, with their subscriptions to events and BPMN messages. */
     List<Token> tokens(Reach reach, String id);
 
-    record OpenMessage(Long row, @Nullable String correlationKey) {}
+    /** Returns the row of an open message that was published before a time. A null tenant restricts nothing. */
+    @Nullable
+    Long openOfEvent(ChannelId channel, String event, @Nullable String tenant, OffsetDateTime before);
 
-    /** Returns a channel's open messages that were published before a time. A null argument restricts nothing. */
-    List<OpenMessage> openBefore(
+    /** An inbox row. Each attempt, repair or discard changes its state or its next attempt. */
+    record RowVersion(Long row, MessageState state, @Nullable OffsetDateTime nextAttempt) {}
+
+    /**
+     * Returns an unfinished message with one of these correlation keys, which was published before a time.
+     *
+     * @param offeredBy leaves out an early message whose next attempt is later
+     * @param parkedWithin see {@link OrderMapper.Search}
+     */
+    @Nullable
+    RowVersion unfinishedWithKey(
             ChannelId channel,
-            @Nullable Collection<String> events,
-            @Nullable String key,
+            String event,
+            Collection<String> keys,
             @Nullable String tenant,
             OffsetDateTime before,
-            int limit);
+            OffsetDateTime offeredBy,
+            long parkedWithin);
 
-    /** Returns those of the inbox rows that are open. */
-    List<Long> stillOpen(Collection<Long> rows);
+    List<RowVersion> versions(Collection<Long> rows);
+
+    /**
+     * A timer event of a process or case.
+     *
+     * @param token its execution, or its plan item instance
+     */
+    record DueTimer(String token, boolean ofCase, Instant due) {}
 
     /** A timer's job. */
-    record Timer(String job, String execution, String instance, Instant due, Instant lockedUntil) {}
+    record Timer(String job, String token, String handler, String instance, Instant due, Instant lockedUntil) {
+
+        public DueTimer event() {
+            return new DueTimer(token, CASE_TIMER.equals(handler), due);
+        }
+    }
 
     /** Returns the held timers of these instances, or with null those of all instances, oldest first. */
     List<Timer> held(@Nullable Collection<String> instances);

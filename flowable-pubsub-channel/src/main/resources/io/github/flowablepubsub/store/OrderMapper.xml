@@ -70,10 +70,20 @@
         </trim>
     </sql>
 
+    <!-- Whether the parked row "i" may be meant for a wait that exists now. -->
+    <sql id="parkedForWait">
+        (coalesce(i.REASON_, '') not in ('NO_MATCH', 'SUBSCRIPTION_GONE')
+            and <include refid="pubsub.clock"/> - <include refid="pubsub.micros"><property name="column" value="i.RECEIVED_AT_"/></include>
+                &lt;= #{${within}})
+    </sql>
+
     <!-- Whether the row "i" counts. The "case" keeps the planner from using an index for that. -->
     <sql id="counts">
         case when true
             <if test="kind.reason != null">and i.REASON_ = '${kind.reason}'</if>
+            <if test="kind.name() == 'PARKED' and search.parkedWithin != null">
+                and <include refid="parkedForWait"><property name="within" value="search.parkedWithin"/></include>
+            </if>
             <foreach collection="search.exceptReasons" item="v">and coalesce(i.REASON_, '') &lt;&gt; #{v} </foreach>
             and <include refid="ofChannels"/> then 1 else 0 end = 1
     </sql>

@@ -26,42 +26,69 @@
             <when test="reach.name() == 'INSTANCE'">
                 <include refid="tokensBy"><property name="by" value="PROC_INST_ID_"/></include>
             </when>
+            <when test="reach.name() == 'CASE'">
+                select p.ID_, p.STAGE_INST_ID_, p.CASE_INST_ID_, p.CASE_DEF_ID_, p.ITEM_DEFINITION_ID_,
+                    coalesce(s.TENANT_ID_, '') TENANT_, s.EVENT_TYPE_, s.EVENT_NAME_, s.CONFIGURATION_
+                from ${prefix}ACT_RU_EVENT_SUBSCR s
+                <include refid="pubsub.lookUp">
+                    <property name="table" value="ACT_CMMN_RU_PLAN_ITEM_INST"/><property name="row" value="p"/>
+                    <property name="on" value="p.ID_ = s.SUB_SCOPE_ID_"/>
+                </include>
+                where s.SCOPE_ID_ = #{id} and s.SCOPE_TYPE_ = 'cmmn' and concat(p.STATE_, '') = 'available'
+            </when>
             <otherwise><include refid="tokensBy"><property name="by" value="ROOT_PROC_INST_ID_"/></include></otherwise>
         </choose>
     </select>
 
-    <!-- With a key, concat() leaves the planner only the index on that key. -->
-    <select id="openBefore" resultType="io.github.flowablepubsub.store.TimerMapper$OpenMessage" flushCache="true">
-        <include refid="pubsub.select"/> ID_, CORRELATION_KEY_ from
-        <choose>
-            <when test="key != null">
-                ${prefix}FLW_PUBSUB_INBOX
-                where CORRELATION_KEY_ = #{key} and concat(STATE_, '') = 'OPEN' and concat(CHANNEL_KEY_, '') = #{channel.key}
-            </when>
-            <otherwise>
-                <include refid="pubsub.openByLane"><property name="row" value="r"/></include>
-                where CHANNEL_KEY_ = #{channel.key} and STATE_ = 'OPEN' and <include refid="pubsub.anyOrderKey"/>
-            </otherwise>
-        </choose>
-            and CHANNEL_TENANT_ID_ = #{channel.tenantId}
-            and PUBLISHED_AT_ &lt; <include refid="pubsub.instant"><property name="parameter" value="before"/></include>
-        <if test="events != null">
-            and EVENT_KEY_ in <foreach collection="events" item="v" open="(" separator="," close=")">#{v}</foreach>
-        </if>
+    <sql id="cameInTime">
+        CHANNEL_TENANT_ID_ = #{channel.tenantId} and EVENT_KEY_ = #{event}
+        and PUBLISHED_AT_ &lt; <include refid="pubsub.instant"><property name="parameter" value="before"/></include>
         <if test="tenant != null">and TENANT_ID_ in ('', #{tenant})</if>
-        limit #{limit}
+    </sql>
+
+    <select id="openOfEvent" resultType="long" flushCache="true">
+        <include refid="pubsub.select"/> ID_ from <include refid="pubsub.openByLane"><property name="row" value="r"/></include>
+        where CHANNEL_KEY_ = #{channel.key} and STATE_ = 'OPEN' and <include refid="pubsub.anyOrderKey"/>
+            and <include refid="cameInTime"/>
+        limit 1
     </select>
 
-    <select id="stillOpen" resultType="long" flushCache="true">
-        select ID_ from ${prefix}FLW_PUBSUB_INBOX
-        where concat(STATE_, '') = 'OPEN' and ID_ in <foreach collection="rows" item="v" open="(" separator="," close=")">#{v}</foreach>
+    <sql id="version">
+        <include refid="pubsub.select"/> ID_, STATE_,
+            <include refid="pubsub.timestamp"><property name="column" value="NEXT_ATTEMPT_"/></include> NEXT_
+        from ${prefix}FLW_PUBSUB_INBOX i
+    </sql>
+
+    <!-- The "case" and concat() leave the planner only the index on the key. -->
+    <select id="unfinishedWithKey" resultType="io.github.flowablepubsub.store.TimerMapper$RowVersion" flushCache="true">
+        <include refid="version"/>
+        where CORRELATION_KEY_ in <foreach collection="keys" item="v" open="(" separator="," close=")">#{v}</foreach>
+            and concat(CHANNEL_KEY_, '') = #{channel.key} and <include refid="cameInTime"/>
+            and case when STATE_ = 'OPEN' then 1
+                when STATE_ = 'WAITING' and (REASON_ &lt;&gt; 'NO_MATCH'
+                    or NEXT_ATTEMPT_ &lt;= <include refid="pubsub.instant"><property name="parameter" value="offeredBy"/></include>) then 1
+                when STATE_ = 'PARKED' and <include refid="io.github.flowablepubsub.store.OrderMapper.parkedForWait">
+                    <property name="within" value="parkedWithin"/></include> then 1
+                else 0 end = 1
+        limit 1
     </select>
+
+    <select id="versions" resultType="io.github.flowablepubsub.store.TimerMapper$RowVersion" flushCache="true">
+        <include refid="version"/>
+        where ID_ in <foreach collection="rows" item="v" open="(" separator="," close=")">#{v}</foreach>
+    </select>
+
+    <sql id="instances"><foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach></sql>
 
     <select id="held" resultType="io.github.flowablepubsub.store.TimerMapper$Timer" flushCache="true">
-        select ID_, EXECUTION_ID_, PROCESS_INSTANCE_ID_, DUEDATE_, LOCK_EXP_TIME_ from ${prefix}ACT_RU_JOB
+        select ID_, coalesce(EXECUTION_ID_, SUB_SCOPE_ID_) TOKEN_, HANDLER_TYPE_,
+            coalesce(PROCESS_INSTANCE_ID_, SCOPE_ID_) INSTANCE_, DUEDATE_, LOCK_EXP_TIME_
+        from ${prefix}ACT_RU_JOB
         where LOCK_OWNER_ = <include refid="owner"/> and LOCK_EXP_TIME_ is not null and DUEDATE_ is not null
         <if test="instances != null">
-            and PROCESS_INSTANCE_ID_ in <foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach>
+            and ID_ in (select ID_ from (
+                select ID_ from ${prefix}ACT_RU_JOB where PROCESS_INSTANCE_ID_ in <include refid="instances"/>
+                union all select ID_ from ${prefix}ACT_RU_JOB where SCOPE_ID_ in <include refid="instances"/>) j)
         </if>
         order by DUEDATE_, ID_
     </select>

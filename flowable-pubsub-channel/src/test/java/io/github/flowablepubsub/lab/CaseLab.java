@@ -64,6 +64,12 @@ public final class CaseLab implements AutoCloseable {
         cmmn.getAsyncExecutor().start();
     }
 
+    /** Call it before {@link #runJobs}. */
+    public void pollOften() {
+        cmmn.getAsyncExecutor().setDefaultAsyncJobAcquireWaitTimeInMillis(100);
+        cmmn.getAsyncExecutor().setDefaultTimerJobAcquireWaitTimeInMillis(100);
+    }
+
     public CmmnManagementService jobs() {
         return cmmn.getCmmnManagementService();
     }

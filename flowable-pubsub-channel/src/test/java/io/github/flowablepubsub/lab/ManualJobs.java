@@ -21,6 +21,10 @@ public record ManualJobs(ProcessEngine engine) {
         return next.isPresent();
     }
 
+    public void run(Job job) {
+        new OnCallingThread(engine).run(job);
+    }
+
     public void runAll() {
         for (int count = 0; runNext(); count++) {
             if (count > MAX_JOBS) {

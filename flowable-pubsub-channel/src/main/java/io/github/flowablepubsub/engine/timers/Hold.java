@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Why a timer must not fire yet.
  *
  * @param channel null while the node does not know its channels
- * @param row an inbox row; the hold lasts at least as long as that row is open. Null if the channel's state is the cause
+ * @param row the message's inbox row; null if the channel's state is the cause
  * @param graceUntil the hold lasts at least until this time of the node's clock; null unless the timer is just due
  */
 record Hold(Cause cause, @Nullable ChannelId channel, @Nullable Long row, @Nullable Instant graceUntil) {

@@ -1,180 +1,169 @@
 package io.github.flowablepubsub.engine.timers;
 
-import com.google.common.base.Splitter;
-import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
+import io.github.flowablepubsub.channel.ChannelConfig;
+import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.RegisteredChannel;
+import io.github.flowablepubsub.delivery.correlation.OlderMessages;
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Keys;
-import io.github.flowablepubsub.model.Bpmn;
-import io.github.flowablepubsub.model.KeyGuesses;
-import io.github.flowablepubsub.model.definitions.Definitions;
-import io.github.flowablepubsub.model.definitions.LatestDefinitions;
-import io.github.flowablepubsub.model.definitions.StoredEvents;
+import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.model.timers.Deadline;
 import io.github.flowablepubsub.operations.HeldTimer.Cause;
 import io.github.flowablepubsub.store.InboxSession;
-import io.github.flowablepubsub.store.InstanceMapper.VariableText;
-import io.github.flowablepubsub.store.StoredDefinition.Kind;
-import io.github.flowablepubsub.store.TimerMapper.OpenMessage;
+import io.github.flowablepubsub.store.OlderMessage;
+import io.github.flowablepubsub.store.OrderMapper.Search;
+import io.github.flowablepubsub.store.TimerMapper.DueTimer;
 import io.github.flowablepubsub.store.TimerMapper.Token;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
-import java.util.Collection;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.flowable.common.engine.api.scope.ScopeTypes;
-import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches one channel for an open message that is meant for a wait, and was published before a timer was due. It
- * compares keys, and neither reads a body nor evaluates an expression. Valid for one transaction.
+ * Searches the inbox for an unfinished message that is meant for a timer's waits, and was published before the timer
+ * was due. It compares keys, and neither reads a body nor evaluates an expression. Valid for one transaction.
  */
 final class TimelyMessages {
 
-    /** If more open messages would have to be compared with a wait, they count as a backlog that may have its message. */
-    private static final int MAX_COMPARED = 1000;
-
-    private static final int MAX_VARIABLES = 5000;
-
-    private final EventRegistryEngineConfiguration registry = CommandContextUtil.getEventRegistryEngineConfiguration();
     private final InboxSession session;
-    private final Definitions definitions;
-    private final RegisteredChannel channel;
-    private final Token wait;
-    private final Instant due;
+    private final OlderMessages older;
+    private final DueTimer timer;
+    private final Deadline deadline;
+    private final OffsetDateTime due;
 
-    TimelyMessages(InboxSession session, Definitions definitions, RegisteredChannel channel, Token wait, Instant due) {
+    TimelyMessages(InboxSession session, OlderMessages older, DueTimer timer, Deadline deadline) {
         this.session = session;
-        this.definitions = definitions;
-        this.channel = channel;
-        this.wait = wait;
-        this.due = due;
+        this.older = older;
+        this.timer = timer;
+        this.deadline = deadline;
+        this.due = timer.due().atOffset(ZoneOffset.UTC);
     }
 
-    Optional<Hold> find() {
-        BpmnMessageTarget target = channel.config().correlation();
-        return target == null ? ofEvent(Objects.requireNonNull(wait.eventType())) : ofBpmnMessage(target);
+    /** Returns the hold for such a message of these channels, each of which has the waits that it serves. */
+    Optional<Hold> find(List<ServedWaits> served) {
+        return ofSubscriptions(served.stream().filter(each -> !each.byLookup()).toList())
+                .or(() -> served.stream()
+                        .flatMap(each -> (each.byLookup() ? ofLookup(each) : ofWaitsWithoutKey(each)).stream())
+                        .findFirst());
     }
 
-    private Optional<Hold> ofBpmnMessage(BpmnMessageTarget target) {
-        String variable = target.variable();
-        Optional<String> key = variable == null
-                ? Optional.ofNullable(businessKey())
-                : variables(Set.of(variable)).stream()
-                        .filter(each -> each.scope().equals(wait.instance()))
-                        .map(VariableText::text)
-                        .findFirst();
-        List<String> events = target.messageName() != null
-                ? null
-                : target.listedEvents(wait.messageName()).stream()
-                        .map(Keys::indexed)
-                        .toList();
-        return key.flatMap(value -> first(events, Keys.column(value)));
-    }
-
-    /**
-     * A subscription stores only the hash of its key. Usually the instance's variables reveal the key, and the inbox has
-     * an index for it. Otherwise the keys of the open messages are hashed.
-     */
-    private Optional<Hold> ofEvent(String event) {
-        List<String> events = List.of(Keys.indexed(event));
-        if (wait.configuration() == null) {
-            return first(events, null);
-        }
-        Map<String, String> expressions = Optional.ofNullable(wait.activity())
-                .flatMap(activity -> definitions.element(wait.definition(), activity))
-                .map(element -> Bpmn.extensions(element).correlation())
-                .orElse(Map.of());
-        String key = keyFromVariables(expressions);
-        Optional<Hold> found = key == null ? Optional.empty() : first(events, key);
-        if (found.isPresent()) {
-            return found;
-        }
-        Set<String> ofEvent = LatestDefinitions.withKey(registry, Kind.EVENT, event).stream()
-                .flatMap(definition -> StoredEvents.correlationParameters(registry, definition).stream())
-                .collect(Collectors.toSet());
-        if (key != null && expressions.keySet().containsAll(ofEvent)) {
+    private Optional<Hold> ofSubscriptions(List<ServedWaits> served) {
+        if (served.isEmpty()) {
             return Optional.empty();
         }
-        List<OpenMessage> open = open(events, null, MAX_COMPARED + 1);
-        return open.stream()
-                .filter(message -> fits(message.correlationKey(), expressions.keySet(), ofEvent))
-                .findFirst()
-                .map(message -> hold(Cause.MESSAGE, message))
-                .or(() -> open.stream().skip(MAX_COMPARED).findFirst().map(message -> hold(Cause.BACKLOG, message)));
-    }
-
-    private @Nullable String keyFromVariables(Map<String, String> expressions) {
-        Set<String> names = KeyGuesses.variableNames(expressions);
-        return KeyGuesses.combinations(expressions, variables(names), businessKey()).stream()
-                .filter(this::isKeyOfWait)
-                .findFirst()
-                .map(Keys::correlationKey)
-                .orElse(null);
+        Map<ChannelId, Set<String>> waits = served.stream()
+                .collect(Collectors.toMap(
+                        each -> each.channel().id(),
+                        each -> each.waits().stream().map(Token::id).collect(Collectors.toSet())));
+        List<String> root = List.of(deadline.root());
+        Search search = new Search(
+                timer.ofCase() ? List.of() : root,
+                timer.ofCase() ? root : List.of(),
+                List.of(),
+                due,
+                0,
+                List.of(OlderMessage.Kind.values()),
+                List.of(),
+                parkedWithin(served));
+        return older.find(session, search, channel -> waits.containsKey(channel.id())).stream()
+                .filter(message -> message.execution() == null
+                        || waits.getOrDefault(message.channel(), Set.of()).contains(message.execution()))
+                .min(Comparator.comparing(message -> message.execution() == null))
+                .map(message -> message.execution() == null
+                        ? new Hold(Cause.BACKLOG, message.channel(), null) // until its key is filled in
+                        : hold(message.channel(), message.row(), message.state()));
     }
 
     /**
-     * Returns whether a message's key has the wait's values. The key is a single value, or {@code a=1,b=2}. A wait may
-     * use only some of the event's parameters.
+     * Returns how recently a parked message must have been received, in microseconds. An older one would have expired
+     * before the timer began, so it is meant for an earlier wait.
      */
-    private boolean fits(@Nullable String stored, Set<String> ofWait, Set<String> ofEvent) {
-        if (stored == null) {
-            return false;
+    private long parkedWithin(List<ServedWaits> served) {
+        Duration timeToLive = served.stream()
+                .flatMap(each -> policies(each.channel().config()))
+                .map(policy -> policy.buffer().timeToLive())
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        Instant now = CommandContextUtil.getProcessEngineConfiguration()
+                .getClock()
+                .getCurrentTime()
+                .toInstant();
+        return TimeUnit.MICROSECONDS.convert(
+                Duration.between(deadline.began(), now).plus(timeToLive));
+    }
+
+    private static Stream<ChannelPolicy> policies(ChannelConfig config) {
+        return Stream.concat(Stream.of(config.policy()), config.policy().events().values().stream());
+    }
+
+    /** Such a wait takes every message of its event. */
+    private Optional<Hold> ofWaitsWithoutKey(ServedWaits served) {
+        RegisteredChannel channel = served.channel();
+        if (channel.config().correlation() != null) {
+            return Optional.empty();
         }
-        String key = Keys.original(stored);
-        if (ofWait.size() == 1 && isKeyOfWait(Map.of(ofWait.iterator().next(), key))) {
-            return true;
-        }
-        String names = ofEvent.stream().map(Pattern::quote).collect(Collectors.joining("|"));
-        Map<String, String> values = new HashMap<>();
-        for (String pair : Splitter.onPattern(",(?=(" + names + ")=)").split(key)) {
-            ofWait.stream()
-                    .filter(name -> pair.startsWith(name + "="))
-                    .forEach(name -> values.put(name, pair.substring(name.length() + 1)));
-        }
-        return !values.isEmpty() && isKeyOfWait(values);
+        return served.waits().stream()
+                .filter(wait -> wait.configuration() == null)
+                .collect(Collectors.toMap(Token::eventType, wait -> wait, (one, other) -> one))
+                .values()
+                .stream()
+                .flatMap(wait -> Stream.ofNullable(session.timers()
+                        .openOfEvent(
+                                channel.id(),
+                                Keys.indexed(Objects.requireNonNull(wait.eventType())),
+                                tenant(wait),
+                                due)))
+                .findFirst()
+                .map(row -> hold(channel.id(), row, MessageState.OPEN));
     }
 
-    private boolean isKeyOfWait(Map<String, String> values) {
-        return registry.getEventRegistry().generateKey(new HashMap<>(values)).equals(wait.configuration());
+    /**
+     * An early message of a look-up is offered at least once in {@code maxDelay}. If its next offer is later than that
+     * after the due date, the look-up has declined it at this wait.
+     */
+    private Optional<Hold> ofLookup(ServedWaits served) {
+        RegisteredChannel channel = served.channel();
+        return LookupKeys.byEvent(served, session).entrySet().stream()
+                .flatMap(keys -> Stream.ofNullable(session.timers()
+                        .unfinishedWithKey(
+                                channel.id(),
+                                Keys.indexed(keys.getKey()),
+                                keys.getValue(),
+                                tenant(served.waits().get(0)),
+                                due,
+                                due.plus(channel.config()
+                                        .policy(keys.getKey())
+                                        .retry()
+                                        .maxDelay()),
+                                parkedWithin(List.of(served)))))
+                .findFirst()
+                .map(message -> hold(channel.id(), message.row(), message.state()));
     }
 
-    private List<VariableText> variables(Set<String> names) {
-        return names.isEmpty()
-                ? List.of()
-                : session.instances().variableTexts(List.of(wait.instance()), names, MAX_VARIABLES);
-    }
-
-    private @Nullable String businessKey() {
-        ExecutionEntity instance =
-                CommandContextUtil.getExecutionEntityManager().findById(wait.instance());
-        return instance == null ? null : instance.getBusinessKey();
-    }
-
-    private Optional<Hold> first(@Nullable Collection<String> events, @Nullable String key) {
-        return open(events, key, 1).stream().findFirst().map(message -> hold(Cause.MESSAGE, message));
-    }
-
-    private List<OpenMessage> open(@Nullable Collection<String> events, @Nullable String key, int limit) {
-        String tenant = receivesAllTenants() ? null : wait.tenant();
-        return session.timers().openBefore(channel.id(), events, key, tenant, due.atOffset(ZoneOffset.UTC), limit);
-    }
-
-    private boolean receivesAllTenants() {
-        return registry.isFallbackToDefaultTenant()
+    /** Returns null if the wait takes the messages of all tenants. */
+    private static @Nullable String tenant(Token wait) {
+        EventRegistryEngineConfiguration registry = CommandContextUtil.getEventRegistryEngineConfiguration();
+        boolean shared = registry.isFallbackToDefaultTenant()
                 && wait.tenant()
                         .equals(registry.getDefaultTenantProvider()
                                 .getDefaultTenant(wait.tenant(), ScopeTypes.EVENT_REGISTRY, wait.eventType()));
+        return shared ? null : wait.tenant();
     }
 
-    private Hold hold(Cause cause, OpenMessage message) {
-        return new Hold(cause, channel.id(), message.row());
+    private static Hold hold(ChannelId channel, long row, MessageState state) {
+        return new Hold(state == MessageState.PARKED ? Cause.PARKED : Cause.MESSAGE, channel, row);
     }
 }

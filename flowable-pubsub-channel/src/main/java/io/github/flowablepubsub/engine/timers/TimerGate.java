@@ -2,16 +2,19 @@ package io.github.flowablepubsub.engine.timers;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.TimerMapper;
+import io.github.flowablepubsub.store.TimerMapper.DueTimer;
 import java.time.Instant;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.flowable.common.engine.api.FlowableOptimisticLockingException;
+import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.common.engine.impl.cfg.CommandExecutorImpl;
 import org.flowable.common.engine.impl.interceptor.AbstractCommandInterceptor;
 import org.flowable.common.engine.impl.interceptor.Command;
 import org.flowable.common.engine.impl.interceptor.CommandConfig;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.common.engine.impl.interceptor.CommandExecutor;
-import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
-import org.flowable.engine.impl.jobexecutor.TriggerTimerEventJobHandler;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.job.api.Job;
 import org.flowable.job.service.impl.cmd.ExecuteAsyncRunnableJobCmd;
@@ -20,29 +23,32 @@ import org.flowable.job.service.impl.persistence.entity.JobEntity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the {@link HoldRule} before the async executor fires a timer. A held job does not run at all, so it uses up no
+ * Asks the {@link HoldRule} before an async executor fires a timer. A held job does not run at all, so it uses up no
  * retry, and no listener hears of it. {@code ManagementService.executeJob} does not pass here.
+ *
+ * <p>A job's transaction may be REPEATABLE READ, and then misses the newest rows of the inbox. So if a timer ends one of
+ * our waits, that transaction ends without a change. The rule gets one of its own, and a third holds or fires the timer.
  */
 @Internal
 public final class TimerGate extends AbstractCommandInterceptor {
 
-    private final ProcessEngineConfigurationImpl engine;
+    private final AbstractEngineConfiguration engine;
     private final TimerHolds holds;
     private final BooleanSupplier inOwnSchema;
 
-    private TimerGate(ProcessEngineConfigurationImpl engine, TimerHolds holds, BooleanSupplier inOwnSchema) {
+    private TimerGate(AbstractEngineConfiguration engine, TimerHolds holds, BooleanSupplier inOwnSchema) {
         this.engine = engine;
         this.holds = holds;
         this.inOwnSchema = inOwnSchema;
     }
 
     /**
-     * Adds the gate as the first interceptor. Call it after adding the check that this node still owns a job, so that
-     * this check encloses a hold as it does any other run.
+     * Adds the gate as the first interceptor of a process or case engine. Call it after adding the check that this node
+     * still owns a job, so that this check encloses a hold as it does any other run.
      *
      * @param inOwnSchema whether the calling thread works in the database schema whose channels the node consumes
      */
-    public static void install(ProcessEngineConfigurationImpl engine, TimerHolds holds, BooleanSupplier inOwnSchema) {
+    public static void install(AbstractEngineConfiguration engine, TimerHolds holds, BooleanSupplier inOwnSchema) {
         if (engine.getCommandExecutor() instanceof CommandExecutorImpl chain) {
             TimerGate gate = new TimerGate(engine, holds, inOwnSchema);
             gate.setNext(chain.getFirst());
@@ -50,64 +56,92 @@ public final class TimerGate extends AbstractCommandInterceptor {
         }
     }
 
+    /** A timer that the rule must judge, and the revision of its job. */
+    private record Question(DueTimer timer, int revision) {}
+
     @Override
     @SuppressWarnings("unchecked") // the gated command returns the result of the original one
     public <T> T execute(CommandConfig config, Command<T> command, CommandExecutor executor) {
-        return command instanceof ExecuteAsyncRunnableJobCmd run
-                ? (T) next.execute(config, new GatedRun(this, run), executor)
-                : next.execute(config, command, executor);
+        if (!(command instanceof ExecuteAsyncRunnableJobCmd run)) {
+            return next.execute(config, command, executor);
+        }
+        Object result = next.execute(config, new GatedRun(run, context -> runOrAsk(run, context)), executor);
+        if (result instanceof Question question) {
+            Hold hold = holds.decide(question.timer()).orElse(null);
+            result = next.execute(
+                    config, new GatedRun(run, context -> runOrHold(run, question, hold, context)), executor);
+        }
+        return (T) result;
     }
 
     /** A subclass, so that the other interceptors still recognize the command. */
     private static final class GatedRun extends ExecuteAsyncRunnableJobCmd {
         private static final long serialVersionUID = 1;
 
-        private final transient TimerGate gate;
-        private final transient ExecuteAsyncRunnableJobCmd run;
+        private final transient Function<CommandContext, @Nullable Object> work;
 
-        GatedRun(TimerGate gate, ExecuteAsyncRunnableJobCmd run) {
+        GatedRun(ExecuteAsyncRunnableJobCmd run, Function<CommandContext, @Nullable Object> work) {
             super(run.getJobId(), run.getJobEntityManager(), run.getJobServiceConfiguration(), run.isUnlock());
-            this.gate = gate;
-            this.run = run;
+            this.work = work;
         }
 
         @Override
         public @Nullable Object execute(CommandContext context) {
-            return gate.putsAside(run, context) ? null : run.execute(context);
+            return work.apply(context);
         }
     }
 
-    private boolean putsAside(ExecuteAsyncRunnableJobCmd run, CommandContext context) {
+    private @Nullable Object runOrAsk(ExecuteAsyncRunnableJobCmd run, CommandContext context) {
         // Flowable then finds the job in the command's cache.
-        if (!(run.getJobEntityManager().findById(run.getJobId()) instanceof JobEntity job)
-                || !isDueTimer(job)
-                || !inOwnSchema.getAsBoolean()) {
-            return false;
+        if (run.getJobEntityManager().findById(run.getJobId()) instanceof JobEntity job) {
+            DueTimer timer = timerOf(job);
+            if (timer != null
+                    && isDue(timer)
+                    && inOwnSchema.getAsBoolean()
+                    && holds.rule(InboxSession.of(context)).concerns(timer)) {
+                return new Question(timer, job.getRevision());
+            }
         }
-        InboxSession session = InboxSession.of(context);
-        Hold hold = holds.rule(session)
-                .hold(job.getExecutionId(), job.getDuedate().toInstant())
-                .orElse(null);
-        if (hold == null) {
-            return false;
+        return run.execute(context);
+    }
+
+    private @Nullable Object runOrHold(
+            ExecuteAsyncRunnableJobCmd run, Question question, @Nullable Hold hold, CommandContext context) {
+        if (!(run.getJobEntityManager().findById(run.getJobId()) instanceof JobEntity job)) {
+            return run.execute(context);
+        } else if (job.getRevision() != question.revision()) {
+            throw new FlowableOptimisticLockingException("Job " + job.getId() + " was changed by another transaction");
+        } else if (hold == null) {
+            return run.execute(context);
         }
         if (run.isUnlock()) {
             new UnlockExclusiveJobCmd(job, run.getJobServiceConfiguration()).execute(context);
         }
-        // The job changes its owner last: after the check of that owner, and after the instance, as in a delivery.
-        CommandContextUtil.getAgenda(context).planOperation(() -> holds.hold(session, job, hold));
-        return true;
+        Runnable putAside = () -> holds.hold(InboxSession.of(context), job, hold);
+        if (question.timer().ofCase()) {
+            putAside.run();
+        } else {
+            // The job changes its owner last: after the check of that owner, and after the instance, as in a delivery.
+            CommandContextUtil.getAgenda(context).planOperation(putAside);
+        }
+        return null;
     }
 
     /** A timer whose date is still to come was made executable by hand. */
-    private boolean isDueTimer(JobEntity job) {
-        Instant now = engine.getClock().getCurrentTime().toInstant();
-        return firesTimerEvent(job) && !job.getDuedate().toInstant().isAfter(now);
+    private boolean isDue(DueTimer timer) {
+        return !timer.due().isAfter(engine.getClock().getCurrentTime().toInstant());
     }
 
-    static boolean firesTimerEvent(Job job) {
-        return TriggerTimerEventJobHandler.TYPE.equals(job.getJobHandlerType())
-                && job.getExecutionId() != null
-                && job.getDuedate() != null;
+    /** Returns null unless the job fires a timer event of a running instance. */
+    static @Nullable DueTimer timerOf(Job job) {
+        boolean ofCase = TimerMapper.CASE_TIMER.equals(job.getJobHandlerType());
+        String token = ofCase ? job.getSubScopeId() : job.getExecutionId();
+        if (token == null
+                || job.getDuedate() == null
+                || !(ofCase || TimerMapper.PROCESS_TIMER.equals(job.getJobHandlerType()))) {
+            return null;
+        }
+        Instant due = job.getDuedate().toInstant();
+        return new DueTimer(token, ofCase, due);
     }
 }

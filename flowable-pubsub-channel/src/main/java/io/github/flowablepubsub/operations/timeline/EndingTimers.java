@@ -2,8 +2,8 @@ package io.github.flowablepubsub.operations.timeline;
 
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.inbox.WaitingInstance;
-import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.model.definitions.Definitions;
+import io.github.flowablepubsub.model.timers.InterruptedWaits;
 import io.github.flowablepubsub.store.ProgressMapper;
 import io.github.flowablepubsub.store.ProgressMapper.ExecutionRow;
 import io.github.flowablepubsub.store.ProgressMapper.TimerRow;
@@ -63,15 +63,10 @@ final class EndingTimers {
     }
 
     private boolean ends(TimerRow timer, WaitingInstance wait, ExecutionRow token) {
-        if (definitions
-                .element(timer.definition(), timer.activity())
-                .filter(Bpmn::interrupts)
-                .isPresent()) {
-            return true;
-        }
-        String gateway = definitions.eventGatewayBefore(timer.definition(), timer.activity());
-        return gateway != null
-                && timer.parent().equals(token.parent())
-                && gateway.equals(definitions.eventGatewayBefore(wait.definition(), wait.activity()));
+        return InterruptedWaits.ends(
+                timer.definition(),
+                timer.activity(),
+                wait.activity(),
+                timer.parent().equals(token.parent()));
     }
 }

@@ -3,12 +3,14 @@ package io.github.flowablepubsub.engine.timers;
 import static io.github.flowablepubsub.lab.Lab.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.operations.HeldTimer;
+import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,13 +85,33 @@ final class Deadlines {
         return lab.publish(topic, Models.completion(order, 1));
     }
 
+    /** Pays after the due date that {@link #pass} has set. */
+    String payLate(String topic, String order) {
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(4));
+        return pay(topic, order);
+    }
+
+    void retry(long row) {
+        lab.inbox.sql(
+                "update FLW_PUBSUB_INBOX set STATE_ = 'OPEN', ATTEMPTS_ = 0, NEXT_ATTEMPT_ = current_timestamp where ID_ = "
+                        + row);
+    }
+
+    void discard(long row) {
+        PubSubInboxService inbox = lab.node.pubsub.inbox();
+        inbox.discard(inbox.get(row).orElseThrow().seen(), "operator", "not needed");
+    }
+
     /** Makes the instances' timers due now, which is after all that was published so far. */
     void pass(String... instances) {
         dueAt(lab.node, Date.from(Instant.now().plusMillis(2)), instances);
     }
 
     static void dueAt(Node node, Date due, String... instances) {
-        ManagementService jobs = node.engine.getManagementService();
+        dueAt(node.engine.getManagementService(), due, instances);
+    }
+
+    static void dueAt(ManagementService jobs, Date due, String... instances) {
         jobs.executeCommand(command -> {
             for (String instance : instances) {
                 CommandContextUtil.getTimerJobService()

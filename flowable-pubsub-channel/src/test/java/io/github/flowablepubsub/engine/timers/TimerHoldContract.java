@@ -12,7 +12,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.channel.Delivery;
+import io.github.flowablepubsub.channel.ReceiverLookup;
 import io.github.flowablepubsub.engine.TestKitAccess;
+import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.HeldTimer;
@@ -25,11 +28,14 @@ import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import org.flowable.common.engine.impl.runtime.Clock;
 import org.flowable.engine.ManagementService;
+import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.job.api.Job;
 import org.junit.jupiter.api.AfterAll;
@@ -46,6 +52,7 @@ abstract class TimerHoldContract {
     private final Set<String> failing = ConcurrentHashMap.newKeySet();
     private final Map<String, CountDownLatch> slow = new ConcurrentHashMap<>();
     private final Set<String> begun = ConcurrentHashMap.newKeySet();
+    private final Set<String> declined = ConcurrentHashMap.newKeySet();
     private Lab lab;
     private Deadlines orders;
     private ManagementService jobs;
@@ -62,12 +69,24 @@ abstract class TimerHoldContract {
             }
             Uninterruptibles.awaitUninterruptibly(slow.getOrDefault(order, new CountDownLatch(0)));
         };
-        lab = Lab.start(kind().create(), Map.of("book", book), settings -> settings, Deadlines::pollOften);
+        ReceiverLookup lookup = message -> findWait((String) message.fields().get("auftragId"));
+        lab = Lab.start(
+                kind().create(), Map.of("book", book, "lookup", lookup), settings -> settings, Deadlines::pollOften);
         orders = new Deadlines(lab);
         jobs = lab.node.engine.getManagementService();
         orders.deploy("payment", "{}");
         lab.node.deployProcess(
                 Models.definitions("booked", withDeadline(receive("payment"), Models.service("book", "book"), PAID)));
+    }
+
+    private Optional<Delivery> findWait(String order) {
+        RuntimeService runtime = lab.node.engine.getRuntimeService();
+        return Optional.ofNullable(runtime.createExecutionQuery()
+                        .processVariableValueEquals("auftragId", order)
+                        .activityId("awaitTransfer")
+                        .singleResult())
+                .filter(wait -> !declined.contains(order))
+                .map(wait -> Delivery.toInstance(wait.getProcessInstanceId(), () -> runtime.trigger(wait.getId())));
     }
 
     @AfterAll
@@ -330,6 +349,165 @@ abstract class TimerHoldContract {
 
         assertThat(orders.outcome(recovers)).containsExactly("paid");
         assertThat(orders.outcome(hopeless)).containsExactly("cancelled");
+    }
+
+    @Test
+    void aParkedMessageHoldsItsTimerUntilItIsDeliveredOrDiscarded() {
+        orders.deploy("parked", "{\"parking\": {\"onArrival\": true}}");
+        String retried = lab.startOrder("parked", "retried");
+        String discarded = lab.startOrder("parked", "discarded");
+        String unpaid = lab.startOrder("parked", "unpaid");
+        long toRetry = lab.inbox
+                .messageInState(orders.pay("parked", "retried"), "PARKED")
+                .id();
+        long toDiscard = lab.inbox
+                .messageInState(orders.pay("parked", "discarded"), "PARKED")
+                .id();
+
+        orders.pass(retried, discarded, unpaid);
+
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        assertThat(orders.awaitHeld(retried, Cause.PARKED).row()).isEqualTo(toRetry);
+        assertThat(orders.awaitHeld(discarded, Cause.PARKED).row()).isEqualTo(toDiscard);
+        orders.retry(toRetry);
+        orders.discard(toDiscard);
+        assertThat(orders.outcome(retried)).containsExactly("paid");
+        assertThat(orders.outcome(discarded)).containsExactly("cancelled");
+    }
+
+    @Test
+    void aParkedMessageHoldsNoTimerOfAWaitThatBeganAfterItsTimeToLive() {
+        orders.deploy("expiring", "{}");
+        orders.deploy("stale", "{\"parking\": {\"onArrival\": true}}");
+        lab.inbox.messageInState(orders.pay("stale", "recent"), "PARKED");
+        lab.inbox.age(
+                lab.inbox.messageInState(orders.pay("stale", "old"), "PARKED").messageId(), Duration.ofDays(8));
+        String expired = lab.inbox
+                .messageInState(orders.pay("expiring", "expired"), "WAITING")
+                .messageId();
+        lab.inbox.age(expired, Duration.ofDays(8));
+        lab.inbox.messageInState(expired, "PARKED");
+        String recent = lab.startOrder("stale", "recent");
+        String old = lab.startOrder("stale", "old");
+        String returning = lab.startOrder("expiring", "expired");
+
+        orders.pass(recent, old, returning);
+
+        assertThat(orders.outcome(old)).containsExactly("cancelled");
+        assertThat(orders.outcome(returning)).containsExactly("cancelled");
+        orders.discard(
+                Objects.requireNonNull(orders.awaitHeld(recent, Cause.PARKED).row()));
+        assertThat(orders.outcome(recent)).containsExactly("cancelled");
+    }
+
+    @Test
+    void aHeldBackMessageHoldsItsTimer() {
+        lab.node.deployEvents(
+                Map.of("strictPaid.event", Models.event("strictPaid"), "note.event", Models.event("note")));
+        lab.channel("strict", "{\"order\": \"strict\"}", "{\"jsonField\": \"type\"}");
+        lab.node.deployProcess(Models.definitions("strict", withDeadline(receive("strictPaid"), PAID)));
+        String paid = lab.startOrder("strict", "4711");
+        String unpaid = lab.startOrder("strict", "4712");
+        String body = "{\"type\": \"%s\", \"auftragId\": \"4711\"}";
+        long note = lab.inbox
+                .messageInState(lab.publish("strict", body.formatted("note")), "WAITING")
+                .id();
+        InboxTable.Row payment =
+                lab.inbox.messageInState(lab.publish("strict", body.formatted("strictPaid")), "WAITING");
+        assertThat(payment.reason()).isEqualTo("HELD_BACK");
+
+        orders.pass(paid, unpaid);
+
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        assertThat(orders.awaitHeld(paid, Cause.MESSAGE).row()).isEqualTo(payment.id());
+        orders.discard(note);
+        assertThat(orders.outcome(paid)).containsExactly("paid");
+    }
+
+    @Test
+    void rowsOfAnEarlierReleaseHoldTheirTimersWithoutAMatchKey() {
+        orders.deploy("earlier", "{}");
+        orders.pause("earlier", DELIVERY);
+        String open = lab.startOrder("earlier", "open");
+        String parked = lab.startOrder("earlier", "parked");
+        String unpaid = lab.startOrder("earlier", "unpaid");
+        lab.inbox.messageInState(orders.pay("earlier", "open"), "OPEN");
+        long row = lab.inbox
+                .messageInState(orders.pay("earlier", "parked"), "OPEN")
+                .id();
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'PARKED', REASON_ = 'PROCESS_FAILED' where ID_ = " + row);
+        assertThat(lab.inbox.sql("update FLW_PUBSUB_INBOX set MATCH_KEY_ = null where CHANNEL_KEY_ = 'earlier'"))
+                .isEqualTo(2);
+
+        orders.pass(open, parked, unpaid);
+
+        orders.awaitHeld(open, Cause.MESSAGE);
+        orders.awaitHeld(parked, Cause.PARKED);
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        orders.resume("earlier");
+        orders.retry(row);
+        assertThat(orders.outcome(open)).containsExactly("paid");
+        assertThat(orders.outcome(parked)).containsExactly("paid");
+    }
+
+    @Test
+    void aLookUpsMessageHoldsTheTimerWhereItIsAwaited() {
+        deployLookup("lookedUp", "{}");
+        orders.pause("lookedUp", DELIVERY);
+        String byVariable = lab.startOrder("lookedUp", "byVariable");
+        String unpaid = lab.startOrder("lookedUp", "unpaidAtLookUp");
+        String late = lab.startOrder("lookedUp", "lateAtLookUp");
+        lab.inbox.messageInState(orders.pay("lookedUp", "byVariable"), "OPEN");
+
+        orders.pass(byVariable, unpaid, late);
+        lab.inbox.messageInState(orders.payLate("lookedUp", "lateAtLookUp"), "OPEN");
+
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        assertThat(orders.outcome(late)).containsExactly("cancelled");
+        orders.awaitHeld(byVariable, Cause.MESSAGE);
+        orders.resume("lookedUp");
+        assertThat(orders.outcome(byVariable)).containsExactly("paid");
+    }
+
+    @Test
+    void anEarlyMessageOfALookUpHoldsItsTimerUntilItWasOfferedAgain() {
+        deployLookup("polled", "{\"retry\": {\"initialDelay\": \"PT1H\", \"maxDelay\": \"PT1H\"}}");
+        declined.add("declined");
+        String early = lab.inbox
+                .messageInState(orders.pay("polled", "early"), "WAITING")
+                .messageId();
+        String useless = lab.inbox
+                .messageInState(orders.pay("polled", "declined"), "WAITING")
+                .messageId();
+        String paid = lab.startOrder("polled", "early");
+        String unpaid = lab.startOrder("polled", "declined");
+
+        orders.pass(paid, unpaid);
+
+        orders.awaitHeld(paid, Cause.MESSAGE);
+        orders.awaitHeld(unpaid, Cause.MESSAGE);
+        lab.inbox.age(early, Duration.ofHours(1));
+        assertThat(orders.outcome(paid)).containsExactly("paid");
+        // What an offer leaves behind, an hour after the due date.
+        lab.inbox.sql(
+                "update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = NEXT_ATTEMPT_ + interval '1' hour where MESSAGE_ID_ = '"
+                        + useless + "'");
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+    }
+
+    private void deployLookup(String name, String policy) {
+        lab.server.createTopic(name);
+        lab.server.createSubscription(name + "-sub", name);
+        String lookup =
+                ", \"receiverDelegateExpression\": \"${lookup}\", \"awaitedAt\": {\"" + name + "\": \"awaitTransfer\"}";
+        lab.node.redeployEvents(Map.of(
+                name + ".event",
+                Models.event(name),
+                name + ".channel",
+                Models.channel(name, name + "-sub", policy, "{\"fixedValue\": \"" + name + "\"}", lookup)));
+        lab.node.deployProcess(Models.definitions(
+                name, Models.chainOf("<receiveTask id=\"awaitTransfer\"/>", PAID) + boundary("awaitTransfer", true)));
+        orders.awaitConsumer(name, State.RUNNING);
     }
 
     @Test

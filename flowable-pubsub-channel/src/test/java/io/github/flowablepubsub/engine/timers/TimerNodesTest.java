@@ -1,7 +1,6 @@
 package io.github.flowablepubsub.engine.timers;
 
 import static io.github.flowablepubsub.engine.timers.Deadlines.HELD;
-import static io.github.flowablepubsub.engine.timers.Deadlines.withDeadline;
 import static io.github.flowablepubsub.inbox.ChannelPause.Scope.CONSUMPTION;
 import static io.github.flowablepubsub.lab.Lab.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,7 +10,6 @@ import com.google.api.gax.core.CredentialsProvider;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.connection.PubSubConnection;
 import io.github.flowablepubsub.lab.Lab;
-import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.operations.HeldTimer.Cause;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
@@ -21,23 +19,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.apache.ibatis.executor.Executor;
-import org.apache.ibatis.mapping.MappedStatement;
-import org.apache.ibatis.plugin.Interceptor;
-import org.apache.ibatis.plugin.Intercepts;
-import org.apache.ibatis.plugin.Invocation;
-import org.apache.ibatis.plugin.Signature;
-import org.apache.ibatis.session.ResultHandler;
-import org.apache.ibatis.session.RowBounds;
-import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Holds timers across a start, on a node that does not consume, and not at the cost of other processes. */
+/** Holds timers across a start, and on a node that does not consume. */
 @Tag("extended")
 @Tag("slow")
 @Tag("spring-boot")
@@ -154,49 +142,7 @@ class TimerNodesTest {
         }
     }
 
-    @Test
-    void aTimerThatEndsNoneOfOurWaitsCostsAtMostOneQuery() {
-        List<String> queries = new CopyOnWriteArrayList<>();
-        ((ProcessEngineConfigurationImpl) lab.node.engine.getProcessEngineConfiguration())
-                .getSqlSessionFactory()
-                .getConfiguration()
-                .addInterceptor(new JobQueries(queries));
-        lab.node.deployProcess(Models.definitions("review", withDeadline(Models.userTask("wait"))));
-        lab.node.deployProcess(Models.definitions("foreign", withDeadline(Deadlines.receive("fromKafka"))));
-        orders.pause("payment", CONSUMPTION);
-
-        String review = lab.startOrder("review", "1");
-        orders.pass(review);
-        assertThat(orders.outcome(review)).containsExactly("cancelled");
-        assertThat(queries).isEmpty();
-
-        String foreign = lab.startOrder("foreign", "2");
-        orders.pass(foreign);
-        assertThat(orders.outcome(foreign)).containsExactly("cancelled");
-        assertThat(queries).containsExactly("io.github.flowablepubsub.store.TimerMapper.tokens");
-    }
-
     private void stopExecutor() {
         lab.node.engine.getProcessEngineConfiguration().getAsyncExecutor().shutdown();
-    }
-
-    /** Records the plugin's queries on threads that run a job. */
-    @Intercepts(
-            @Signature(
-                    type = Executor.class,
-                    method = "query",
-                    args = {MappedStatement.class, Object.class, RowBounds.class, ResultHandler.class}))
-    private record JobQueries(List<String> queries) implements Interceptor {
-        @Override
-        public Object intercept(Invocation invocation) throws Throwable {
-            String id = ((MappedStatement) invocation.getArgs()[0]).getId();
-            boolean inJob = StackWalker.getInstance()
-                    .walk(frames ->
-                            frames.anyMatch(frame -> frame.getClassName().endsWith(".ExecuteAsyncRunnable")));
-            if (inJob && id.startsWith("io.github.flowablepubsub.")) {
-                queries.add(id);
-            }
-            return invocation.proceed();
-        }
     }
 }

@@ -5,10 +5,16 @@ import static io.github.flowablepubsub.engine.timers.Deadlines.receive;
 import static io.github.flowablepubsub.lab.Lab.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.StatementHook;
+import io.github.flowablepubsub.operations.HeldTimer;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -24,6 +30,8 @@ import org.flowable.common.engine.impl.interceptor.CommandInterceptor;
 import org.flowable.engine.ManagementService;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
+import org.flowable.engine.impl.util.CommandContextUtil;
+import org.flowable.job.service.impl.cmd.ExecuteAsyncRunnableJobCmd;
 import org.flowable.job.service.impl.cmd.MoveTimerJobsToExecutableJobsCmd;
 import org.flowable.job.service.impl.cmd.UnlockTimerJobsCmd;
 import org.junit.jupiter.api.AfterAll;
@@ -122,9 +130,58 @@ abstract class TimerRacesContract {
         assertThat(lab.node.pubsub.consumers()).allMatch(consumer -> consumer.nacked() == 0);
     }
 
+    /** Under REPEATABLE READ, the job's transaction sees only the rows that existed at its first query. */
+    @Test
+    void aPaymentThatIsStoredWhileTheTimersJobRunsHoldsTheTimer() {
+        orders.deploy("meanwhile", "{}");
+        orders.pause("meanwhile", ChannelPause.Scope.DELIVERY);
+        String unpaid = lab.startOrder("meanwhile", "unpaid");
+        String paid = lab.startOrder("meanwhile", "paid");
+        Date due = Date.from(Instant.now());
+        Deadlines.dueAt(lab.node, due, unpaid);
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        StatementHook hook = new StatementHook();
+        lab.node
+                .engine
+                .getProcessEngineConfiguration()
+                .getSqlSessionFactory()
+                .getConfiguration()
+                .addInterceptor(hook);
+        hook.begin(
+                StatementHook.Fault.HANGS,
+                sql -> sql.contains("SUPER_EXEC_) PARENT_")
+                        && Thread.currentThread().getName().contains("job-executor"));
+        try {
+            Deadlines.dueAt(lab.node, due, paid);
+            eventually("the job to begin", () -> hook.hanging() == 1);
+            long row = lab.inbox
+                    .messageInState(orders.pay("meanwhile", "paid"), "OPEN")
+                    .id();
+            lab.inbox.sql("update FLW_PUBSUB_INBOX set PUBLISHED_AT_ = PUBLISHED_AT_ - interval '1' hour,"
+                    + " RECEIVED_AT_ = RECEIVED_AT_ - interval '1' hour where ID_ = " + row);
+        } finally {
+            hook.end();
+        }
+
+        orders.awaitHeld(paid, HeldTimer.Cause.MESSAGE);
+        orders.resume("meanwhile");
+        assertThat(orders.outcome(paid)).containsExactly("paid");
+    }
+
     private final class PayBeforeFlush extends AbstractCommandInterceptor {
         @Override
         public <T> T execute(CommandConfig config, Command<T> command, CommandExecutor executor) {
+            if (command instanceof ExecuteAsyncRunnableJobCmd) {
+                // MyBatis ends no read-only transaction, so on MySQL the plugin's last isolation level may linger.
+                try {
+                    CommandContextUtil.getDbSqlSession()
+                            .getSqlSession()
+                            .getConnection()
+                            .rollback();
+                } catch (SQLException e) {
+                    throw new IllegalStateException(e);
+                }
+            }
             T result = next.execute(config, command, executor);
             String order = command instanceof MoveTimerJobsToExecutableJobsCmd || command instanceof UnlockTimerJobsCmd
                     ? payDuringBatch.poll()

@@ -10,11 +10,13 @@ const MAX_DEADLINES = 3;
 /**
  * @param {EndingTimer} timer
  * @param {HeldTimer[]} heldTimers
+ * @param {boolean} [parked] whether a parked message may hold the timer once it is due
  */
-export function describeTimer(timer, heldTimers) {
+export function describeTimer(timer, heldTimers, parked = false) {
   const { activity, name = activity, due } = timer;
   const held = findHold(timer, heldTimers);
-  return held ? describeHeld(held) : phrase`The timer “${name}” ends this wait at ${time(due)}.`;
+  const unless = parked ? ", unless a message that came in time is still parked" : "";
+  return held ? describeHeld(held) : phrase`The timer “${name}” ends this wait at ${time(due)}${unless}.`;
 }
 
 /**
@@ -30,6 +32,7 @@ function describeHeld({ activity, activityName = activity, due, cause, channel, 
   const source = channel ? `channel ${channel}` : "its channel";
   const ends = {
     MESSAGE: [row !== undefined && rowLink(row, "a message that came in time"), " is delivered"],
+    PARKED: [row !== undefined && rowLink(row, "a parked message that came in time"), " is delivered or discarded"],
     PAUSE: `${source} is resumed, because a message may have come in time`,
     BACKLOG: `${source} has caught up, because a message may have come in time`,
     CONSUMER: `${source} is consumed again, because a message may have come in time. Check each node's health`,
@@ -38,7 +41,7 @@ function describeHeld({ activity, activityName = activity, due, cause, channel, 
 }
 
 /**
- * The held timers, and the next timers of the waits whose message is held up and holds no timer.
+ * The held timers, and the next timers of the waits whose message is parked, or may hold no timer.
  * @param {Facts} facts
  */
 export function findDeadlines(facts) {
@@ -64,7 +67,7 @@ function heldUpWaits(facts) {
   const unfinished = unfinishedMessages(facts);
   // A message that is parked without a key, or that a pause leaves in Pub/Sub, is in no timeline.
   const keyless = strays.keyless.map(({ filter }) => filter.channel);
-  // A pause or a failing message holds the timer, unless a look-up finds the receiver.
+  // A pause or a failing message holds the timer, but that of a look-up only if its key is known.
   return waiting.filter((wait) => {
     const heldUp = unfinished.filter(
       (message) =>
@@ -91,12 +94,20 @@ export function deadlinesOfMessage(row, timeline) {
  * @param {Wait[]} waits
  * @param {Timeline} timeline
  */
-function describeTimers(waits, { instances, waiting, heldTimers }) {
+function describeTimers(waits, timeline) {
+  const { instances, waiting, heldTimers } = timeline;
+  const parked = unfinishedMessages(timeline).filter(
+    ({ state, reason }) => state === "PARKED" && reason !== "NO_MATCH" && reason !== "SUBSCRIPTION_GONE",
+  );
+  const hasParked = (/** @type {Wait} */ wait) => !wait.byLookup && parked.some((message) => fits(message, wait));
   const order = orderOf(instances);
   const sentences = waits
     .flatMap((wait) => (wait.endingTimer ? { wait, timer: wait.endingTimer } : []))
     .toSorted((a, b) => Date.parse(a.timer.due) - Date.parse(b.timer.due))
-    .map(({ wait, timer }) => [waiting.length > 1 && introduce(wait, order), describeTimer(timer, heldTimers)]);
+    .map(({ wait, timer }) => [
+      waiting.length > 1 && introduce(wait, order),
+      describeTimer(timer, heldTimers, hasParked(wait)),
+    ]);
   return distinct(sentences).slice(0, MAX_DEADLINES);
 }
 
