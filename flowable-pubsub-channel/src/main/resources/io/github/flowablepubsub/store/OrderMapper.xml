@@ -27,7 +27,7 @@
         </include>
     </sql>
 
-    <sql id="wait">select e.ID_ EXECUTION_, e.SUSPENSION_STATE_, coalesce(s.TENANT_ID_, '') TENANT_,</sql>
+    <sql id="wait"><include refid="pubsub.selectInOrder"/> e.ID_ EXECUTION_, e.SUSPENSION_STATE_, coalesce(s.TENANT_ID_, '') TENANT_,</sql>
 
     <sql id="eventKey">left(concat(coalesce(s.CONFIGURATION_, '*'), '/', s.EVENT_TYPE_), 255) KEY_</sql>
 

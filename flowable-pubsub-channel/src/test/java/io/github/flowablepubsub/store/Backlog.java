@@ -78,7 +78,7 @@ final class Backlog {
         database.update("insert into NUMBERS values " + numbers);
         database.update("insert into FLW_PUBSUB_INBOX (ID_, CHANNEL_KEY_, MESSAGE_ID_, DEDUP_KEY_, CORRELATION_KEY_,"
                 + " ORDER_KEY_, STATE_, REASON_, NEXT_ATTEMPT_, FINISHED_AT_, EVENT_KEY_, BODY_HASH_, PAYLOAD_,"
-                + " ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_) "
+                + " ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_, MATCH_KEY_, YIELDS_TO_) "
                 + KINDS.stream().map(this::select).collect(Collectors.joining(" union all "))
                 + " order by 1");
         database.update("drop table NUMBERS");
@@ -90,12 +90,6 @@ final class Backlog {
                         + added + (size == 0 ? "" : " and ORDER_KEY_ like concat(MESSAGE_ID_, '%')"));
         database.update("insert into FLW_PUBSUB_DEDUP (CHANNEL_KEY_, DEDUP_KEY_, MESSAGE_ID_)"
                 + " select CHANNEL_KEY_, DEDUP_KEY_, MESSAGE_ID_" + added);
-        // The rows of one lane are all meant for the first instance, by their whole key. The early ones have part keys.
-        database.update(
-                "update FLW_PUBSUB_INBOX set MATCH_KEY_ = concat(case when ORDER_KEY_ like concat(MESSAGE_ID_, '%')"
-                        + " then MESSAGE_ID_ else '" + firstInstance() + "' end, '/" + EVENT
-                        + "'), YIELDS_TO_ = case when"
-                        + " STATE_ = 'OPEN' then ID_ - " + KINDS.size() + " end where ID_ >= " + id(Kind.DUE, size));
         database.update("insert into FLW_PUBSUB_MATCH_KEY (INBOX_ID_, EVENT_KEY_, CONFIGURATION_)"
                 + " select ID_, '#part', concat('part/', MESSAGE_ID_)" + added + " and REASON_ = 'NO_MATCH'");
         for (String key : List.of("MESSAGE_ID_", "'" + SHARED_KEY + "'")) {
@@ -148,7 +142,9 @@ final class Backlog {
                         kind == Kind.DONE ? past : never,
                         "'" + EVENT + "', repeat('0', 64), '{}', '{}'",
                         past,
-                        past)
+                        past,
+                        "concat(" + (kind.oneLane ? "'" + firstInstance() + "'" : name) + ", '/" + EVENT + "')",
+                        "case when N " + (kind == Kind.BUSY ? ">" : "<") + " 0 then " + (id(kind, 0) - KINDS.size()) + " + N * " + KINDS.size() + " end")
                 + " from NUMBERS";
     }
 

@@ -97,8 +97,9 @@ abstract class PlanContract {
 
     /** Inserts one event subscription for each inbox row, each with a distinct correlation key. */
     private void subscribe() {
-        sql("insert into ACT_RU_EVENT_SUBSCR (ID_, EVENT_TYPE_, CONFIGURATION_, CREATED_)"
-                + " select concat('s', ID_), 'e', concat('c', ID_), CURRENT_TIMESTAMP from FLW_PUBSUB_INBOX");
+        sql("insert into ACT_RU_EXECUTION (ID_, ROOT_PROC_INST_ID_) select concat('e', ID_), concat('e', ID_) from FLW_PUBSUB_INBOX");
+        sql("insert into ACT_RU_EVENT_SUBSCR (ID_, EXECUTION_ID_, EVENT_TYPE_, CONFIGURATION_, CREATED_)"
+                + " select concat('s', ID_), concat('e', ID_), 'e', concat('c', ID_), CURRENT_TIMESTAMP from FLW_PUBSUB_INBOX");
     }
 
     @AfterAll
@@ -113,7 +114,7 @@ abstract class PlanContract {
     /** Updates the query planner's table statistics, as the database eventually does on its own. */
     private void analyze() {
         if (kind == TestDatabase.MARIADB) {
-            fixture().database.strings("analyze table FLW_PUBSUB_INBOX, ACT_RU_EVENT_SUBSCR");
+            fixture().database.strings("analyze table FLW_PUBSUB_INBOX, ACT_RU_EVENT_SUBSCR, ACT_RU_EXECUTION");
         } else {
             sql("analyze");
         }
