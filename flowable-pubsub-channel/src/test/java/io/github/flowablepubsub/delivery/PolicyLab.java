@@ -71,6 +71,14 @@ final class PolicyLab implements AutoCloseable {
                         + Models.catchEvent("b", COMPLETED)
                         + Models.flow("g", "a")
                         + Models.flow("g", "b")));
+        lab.node.deployProcess(Models.definitions(
+                "rivals",
+                Models.chainOf(
+                                "<parallelGateway id=\"g\"/>",
+                                Models.catchEvent("a", "orderStarted"),
+                                Models.service("step", "work"))
+                        + Models.catchEvent("b", COMPLETED)
+                        + Models.flow("g", "b")));
         lab.node.deployProcess(startedBy("start", ""));
         lab.node.deployProcess(startedBy(
                 "once",

@@ -51,6 +51,12 @@ final class PolicySituations {
             c.instance();
             return c.completed();
         });
+        situations.put("an older message for another wait of its instance keeps failing", c -> {
+            c.instance("rivals");
+            c.fail(Integer.MAX_VALUE);
+            c.in("OPEN", c.publish("orderStarted", c.order));
+            return c.completed();
+        });
         situations.put("nobody waits", PolicyLab.Case::completed);
         situations.put("nobody waits, then an instance comes", c -> {
             String id = c.in("WAITING", c.completed());

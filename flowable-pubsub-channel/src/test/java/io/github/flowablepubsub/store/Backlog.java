@@ -144,7 +144,8 @@ final class Backlog {
                         past,
                         past,
                         "concat(" + (kind.oneLane ? "'" + firstInstance() + "'" : name) + ", '/" + EVENT + "')",
-                        "case when N " + (kind == Kind.BUSY ? ">" : "<") + " 0 then " + (id(kind, 0) - KINDS.size()) + " + N * " + KINDS.size() + " end")
+                        "case when N " + (kind == Kind.BUSY ? ">" : "<") + " 0 then " + (id(kind, 0) - KINDS.size())
+                                + " + N * " + KINDS.size() + " end")
                 + " from NUMBERS";
     }
 

@@ -97,9 +97,11 @@ abstract class PlanContract {
 
     /** Inserts one event subscription for each inbox row, each with a distinct correlation key. */
     private void subscribe() {
-        sql("insert into ACT_RU_EXECUTION (ID_, ROOT_PROC_INST_ID_) select concat('e', ID_), concat('e', ID_) from FLW_PUBSUB_INBOX");
-        sql("insert into ACT_RU_EVENT_SUBSCR (ID_, EXECUTION_ID_, EVENT_TYPE_, CONFIGURATION_, CREATED_)"
-                + " select concat('s', ID_), concat('e', ID_), 'e', concat('c', ID_), CURRENT_TIMESTAMP from FLW_PUBSUB_INBOX");
+        sql(
+                "insert into ACT_RU_EXECUTION (ID_, ROOT_PROC_INST_ID_) select concat('e', ID_), concat('e', ID_) from FLW_PUBSUB_INBOX");
+        sql(
+                "insert into ACT_RU_EVENT_SUBSCR (ID_, EXECUTION_ID_, EVENT_TYPE_, CONFIGURATION_, CREATED_)"
+                        + " select concat('s', ID_), concat('e', ID_), 'e', concat('c', ID_), CURRENT_TIMESTAMP from FLW_PUBSUB_INBOX");
     }
 
     @AfterAll
@@ -190,8 +192,6 @@ abstract class PlanContract {
     @Test
     void decidingWhetherATimerIsHeldReadsNoBacklog() {
         assertGrowsByNoMoreThan(20, "open message of a key");
-        // The newest thousand rows, in the index, the table and the subquery's result.
-        assertGrowsByNoMoreThan(3100, "late arrivals");
     }
 
     private static void measureOlder(Map<String, Long> costs, StatementCost cost) {

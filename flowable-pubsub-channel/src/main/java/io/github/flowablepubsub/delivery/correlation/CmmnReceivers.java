@@ -7,6 +7,7 @@ import io.github.flowablepubsub.model.Receiver;
 import io.github.flowablepubsub.model.definitions.StoredCases;
 import io.github.flowablepubsub.store.Triggered;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.flowable.cmmn.api.repository.CaseDefinition;
@@ -81,6 +82,15 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
         return item != null && item.getPlanItemDefinition() instanceof GenericEventListener listener
                 ? Cmmn.receiver(listener)
                 : null;
+    }
+
+    /** Returns the events that the listeners of a waiting case await, except that of this subscription. */
+    List<String> otherEvents(EventSubscription waiting) {
+        return Optional.ofNullable(definitionId(waiting.getSubScopeId())).flatMap(StoredCases::model).stream()
+                .flatMap(Cmmn::listeners)
+                .map(GenericEventListener::getEventType)
+                .filter(event -> !event.equals(waiting.getEventType()))
+                .toList();
     }
 
     static String definitionKey(String caseDefinitionId) {

@@ -1,11 +1,13 @@
 package io.github.flowablepubsub.delivery.correlation;
 
+import com.google.common.base.Strings;
 import com.google.common.base.Suppliers;
 import io.github.flowablepubsub.channel.ChannelPolicy.Ack;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.delivery.correlation.TriggerChecks.Subject;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.model.definitions.StoredProcesses;
 import io.github.flowablepubsub.store.InboxRow;
@@ -62,35 +64,44 @@ final class InstanceOrder {
         if (row == null || turn == null) {
             return null;
         }
-        List<ExecutionEntity> own = waitsWithRivals(subject, row);
-        if (own.isEmpty()) {
+        List<EventSubscription> waits = subject.found().receivers().stream()
+                .filter(to -> Receivers.execution(to) != null)
+                .toList();
+        if (reachesMany(waits, subject.channel().config().isBroadcast(row.eventKey()))) {
+            return null; // one failing message would hold up all its instances
+        }
+        Contest contest = new Contest(row, turn);
+        waits.forEach(contest::add);
+        if (contest.isEmpty()) {
             return null;
         }
         // The inbox is read last, so that a message which is being stored is seen in one place or the other.
-        Contest contest = new Contest(row, own, turn);
         Undelivered behindBacklog = contest.backlog();
         return behindBacklog == null ? contest.olderMessage() : behindBacklog;
     }
 
-    /** Returns none for a message to many instances, because one failing message would hold up all of them. */
-    private List<ExecutionEntity> waitsWithRivals(Subject subject, InboxRow row) {
-        boolean broadcast = subject.channel().config().isBroadcast(row.eventKey());
-        List<ExecutionEntity> own = new ArrayList<>();
-        Map<String, String> rootOfProcess = new HashMap<>();
-        for (EventSubscription to : subject.found().receivers()) {
-            ExecutionEntity wait =
-                    Receivers.isCase(to) || to.getExecutionId() == null ? null : receivers.waitingExecution(to);
-            if (wait != null) {
-                String root = RivalWaits.rootOf(wait);
-                String other = rootOfProcess.put(broadcast ? "" : receivers.definition(to), root);
-                if (other != null && !other.equals(root)) {
-                    return List.of();
-                } else if (rivals.mayExistFor(wait)) {
-                    own.add(wait);
-                }
+    /** An ordinary message may reach one instance of each definition. */
+    private boolean reachesMany(List<EventSubscription> waits, boolean broadcast) {
+        if (waits.size() < 2) {
+            return false;
+        }
+        Callers callers = new Callers(receivers);
+        Map<String, String> roots = new HashMap<>();
+        for (EventSubscription to : waits) {
+            String root = callers.topmost(to);
+            String other = roots.put(broadcast ? "" : receivers.definition(to), root);
+            if (other != null && !other.equals(root)) {
+                return true;
             }
         }
-        return List.copyOf(own);
+        return false;
+    }
+
+    /** Another event that a receiving case may await. */
+    private record CaseWait(EventSubscription receiver, String event) {
+        boolean isServedBy(RegisteredChannel channel) {
+            return channel.coverage().servesWait(Strings.nullToEmpty(receiver.getTenantId()), event, null, () -> "");
+        }
     }
 
     /** One message against the other waits of its instances. The execution tree is read only if there is a candidate. */
@@ -98,7 +109,8 @@ final class InstanceOrder {
 
         private final InboxSession session = InboxSession.of(Context.getCommandContext());
         private final InboxRow row;
-        private final List<ExecutionEntity> own;
+        private final List<ExecutionEntity> own = new ArrayList<>();
+        private final List<CaseWait> caseWaits = new ArrayList<>();
         private final Turn turn;
         private final Set<String> roots = new HashSet<>();
         private final Set<String> elements = new HashSet<>();
@@ -108,14 +120,27 @@ final class InstanceOrder {
         private final Supplier<Map<String, Token>> tree = Suppliers.memoize(() -> tokens.get().stream()
                 .collect(Collectors.toMap(Token::id, token -> token, (one, other) -> one, HashMap::new)));
 
-        Contest(InboxRow row, List<ExecutionEntity> own, Turn turn) {
+        Contest(InboxRow row, Turn turn) {
             this.row = row;
-            this.own = own;
             this.turn = turn;
-            for (ExecutionEntity wait : own) {
+        }
+
+        /** Adds a receiver, unless its model proves that nothing else waits beside it. */
+        void add(EventSubscription to) {
+            if (Receivers.isCase(to)) {
+                receivers.cases().otherEvents(to).forEach(event -> caseWaits.add(new CaseWait(to, event)));
+                return;
+            }
+            ExecutionEntity wait = receivers.waitingExecution(to);
+            if (wait != null && rivals.mayExistFor(wait)) {
+                own.add(wait);
                 roots.add(RivalWaits.rootOf(wait));
                 elements.add(wait.getProcessDefinitionId() + "/" + wait.getActivityId());
             }
+        }
+
+        boolean isEmpty() {
+            return own.isEmpty() && caseWaits.isEmpty();
         }
 
         @Nullable
@@ -124,7 +149,8 @@ final class InstanceOrder {
                     .filter(channel -> mayBringOlder(channel)
                             && catchingUp.isCatchingUp(
                                     channel.id(), row.publishedAt().toInstant())
-                            && tokens.get().stream().anyMatch(token -> serves(channel, token)))
+                            && (caseWaits.stream().anyMatch(wait -> wait.isServedBy(channel))
+                                    || tokens.get().stream().anyMatch(token -> serves(channel, token))))
                     .findFirst()
                     .map(channel -> Outcome.yielding(
                             "Channel " + channel.id()
@@ -156,7 +182,9 @@ final class InstanceOrder {
 
         @Nullable
         Undelivered olderMessage() {
-            Search search = new Search(roots, List.of(), elements, row.publishedAt(), row.id(), DELIVERABLE, List.of());
+            Set<String> cases =
+                    caseWaits.stream().map(wait -> wait.receiver().getScopeId()).collect(Collectors.toSet());
+            Search search = new Search(roots, cases, elements, row.publishedAt(), row.id(), DELIVERABLE, List.of());
             return olderMessages
                     .find(session, search, channel -> !channel.config().hasLookup())
                     .stream()
@@ -173,7 +201,7 @@ final class InstanceOrder {
             }
             return !older.suspended()
                     && !isFailingBroadcast(older)
-                    && isRival(older.execution())
+                    && (isRival(older.execution()) || isRivalInCase(older))
                     && (open || turn.hasReceiver(older));
         }
 
@@ -183,6 +211,12 @@ final class InstanceOrder {
                     && channels.find(older.channel())
                             .filter(channel -> channel.config().isBroadcast(older.eventKey()))
                             .isPresent();
+        }
+
+        private boolean isRivalInCase(OlderMessage older) {
+            return !tree.get().containsKey(older.execution())
+                    && caseWaits.stream()
+                            .anyMatch(wait -> Keys.indexed(wait.event()).equals(older.eventKey()));
         }
 
         private boolean isRival(String execution) {

@@ -3,8 +3,11 @@ package io.github.flowablepubsub.delivery.correlation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.lab.CaseLab;
 import io.github.flowablepubsub.lab.InboxTable;
+import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import java.time.Duration;
 import java.util.List;
@@ -118,6 +121,30 @@ class CaseListenersTest {
         deliverBothAtOnce("c2");
 
         assertThat(lab.isPast(instance)).isTrue();
+    }
+
+    @Test
+    void aMessageYieldsToAnOlderOneForAnotherListener() {
+        ChannelId payments = new ChannelId("paid", "");
+        lab.startCase("ends", "c4");
+        lab.node.pubsub.inbox().pause(payments, ChannelPause.Scope.DELIVERY, "erika", "a test");
+        String shipment;
+        try {
+            long payment = lab.inbox
+                    .messageInState(publish("paid", "paid", "c4"), "OPEN")
+                    .id();
+            shipment = publish("shipped", "shipped", "c4");
+            String row = "MESSAGE_ID_ = '" + shipment + "'";
+            Lab.eventually("an attempt", () -> !lab.inbox
+                    .rows(row + " and (STATE_ = 'DONE' or YIELDS_TO_ = " + payment + ")")
+                    .isEmpty());
+            assertThat(lab.inbox.rows(row).get(0).reason()).isEqualTo("YIELDING");
+        } finally {
+            lab.node.pubsub.inbox().resume(payments, "erika", null);
+        }
+
+        publish("paid", "paid", "c4"); // the sweep is off, so only a new message brings its lane back
+        lab.inbox.messageInState(shipment, "DONE");
     }
 
     @Test

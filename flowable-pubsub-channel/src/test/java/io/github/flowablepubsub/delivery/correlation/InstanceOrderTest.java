@@ -411,6 +411,20 @@ class InstanceOrderTest {
     }
 
     @Test
+    void aRetryRenewsAnOutdatedKey() {
+        atGateway();
+        Row payment = lab.inbox.messageInState(orders.publish(pay, "1"), "WAITING");
+        String keys = "select MATCH_KEY_ from FLW_PUBSUB_INBOX";
+        List<String> right = lab.database.strings(keys);
+
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set MATCH_KEY_ = 'outdated', STATE_ = 'OPEN', ATTEMPTS_ = 0,"
+                + " NEXT_ATTEMPT_ = current_timestamp");
+
+        lab.inbox.messageInState(payment.messageId(), "WAITING");
+        assertThat(lab.database.strings(keys)).isEqualTo(right);
+    }
+
+    @Test
     void aRetryKeepsYieldingButAnOperatorsDeliveryDoesNot() {
         String order = atGateway().pause(pay).start("1");
         orders.stored(pay, "1");
