@@ -35,9 +35,11 @@ public final class TestKitAccess {
 
     public void stopWorkers(Duration timeout) {
         node.relay.stop(timeout);
+        node.drivenByTestKit = true;
     }
 
     public void startWorkers() {
+        node.drivenByTestKit = false;
         node.relay.start();
     }
 

@@ -52,20 +52,21 @@ class FalsePassesTest {
         kit.close();
     }
 
+    /** A timer that ends the payment's wait would be held. A reminder is not. */
     @Test
     void aSynchronousBookingRacesATimer() {
-        Interleavings test = kit.startOf(
-                        model(timeout("deadline", "wait", "P14D"), await("wait", "paid"), step("book")))
+        String reminder =
+                timeout("reminder", "wait", "P14D").replace("attachedToRef", "cancelActivity='false' attachedToRef");
+        Interleavings test = kit.startOf(model(reminder, await("wait", "paid"), step("book")))
                 .beforeEach(calls::clear)
                 .message(BILLING, PAID)
-                .timer("deadline")
-                .allowLeftover("paid");
+                .timer("reminder");
 
         assertFound(
                 test,
                 run -> assertThat(calls).as("bookings").hasSameSizeAs(run.delivered("paid")),
                 "[bookings]",
-                "Timer deadline fires.",
+                "Timer reminder fires.",
                 "The delivery loses the race");
     }
 

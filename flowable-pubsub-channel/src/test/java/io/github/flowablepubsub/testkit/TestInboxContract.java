@@ -56,6 +56,8 @@ abstract class TestInboxContract {
         lookupChannel("signatures", "PT1H");
         lookupChannel("eager", "PT0.001S");
         lab.channel("orders", "{\"retry\": {\"initialDelay\": \"PT1H\", \"maxDelay\": \"PT1H\"}}");
+        lab.node.deployEvents(Map.of("cancelled.event", Models.event("cancelled")));
+        lab.channel("cancellations", "{}", "{\"fixedValue\": \"cancelled\"}");
         lab.server.createTopic("audit");
         engine = lab.node.engine;
         inbox = new TestInbox(lab.server, engine.getProcessEngineConfiguration().getDataSource());
@@ -66,6 +68,14 @@ abstract class TestInboxContract {
                         "timer",
                         "<intermediateCatchEvent id=\"deadline\"><timerEventDefinition>"
                                 + "<timeDuration>PT1H</timeDuration></timerEventDefinition></intermediateCatchEvent>"))
+                .deployProcess(Models.definitions(
+                        "deadline",
+                        Models.chainOf(Subscriptions.await("wait", "orderCompleted"), Models.service("step", "failing"))
+                                + Subscriptions.timeout("overdue", "wait", "P14D")
+                                + Subscriptions.interruption("cancel", "wait", "cancelled")
+                                + Models.userTask("cancelled")
+                                + Models.flow("overdue", "cancelled")
+                                + Models.flow("cancel", "cancelled")))
                 .deployProcess(Models.chain("caller", "<callActivity id=\"call\" calledElement=\"timer\"/>"))
                 .deployProcess(Models.chain(
                         "signing",
@@ -188,6 +198,69 @@ abstract class TestInboxContract {
 
         assertThat(engine.getRuntimeService().createProcessInstanceQuery().count())
                 .isZero();
+    }
+
+    @Test
+    void aDeadlineFiresIfTheTestMovesTheEnginesClockToIt() {
+        String instance = lab.startOrder("deadline", "moved");
+
+        atDeadline(() -> {
+            inbox.awaitIdle();
+
+            assertThat(lab.tasks(instance)).isOne();
+        });
+    }
+
+    @Test
+    void aTimerThatAFailingMessageHoldsDelaysNeitherAwaitIdleNorAReset() {
+        lab.startOrder("deadline", "held");
+        String failing = publish("held");
+        inbox.awaitIdle();
+
+        atDeadline(() -> {
+            inbox.awaitIdle();
+
+            assertThat(inbox.awaitState(failing, "OPEN").reason()).isEqualTo("PROCESS_FAILED");
+            assertThat(lab.database.count("ACT_RU_JOB", "LOCK_OWNER_ = 'pubsub-timer-hold'"))
+                    .isOne();
+
+            inbox.resetWithInstances();
+
+            assertThat(lab.database.count("ACT_RU_JOB", "1 = 1")).isZero();
+        });
+    }
+
+    /** Stops the engine's clock at the only timer's due date, and spares the test the wait for the executor's poll. */
+    private void atDeadline(Runnable test) {
+        var clock = engine.getProcessEngineConfiguration().getClock();
+        var timer = engine.getManagementService().createTimerJobQuery().singleResult();
+        engine.getManagementService().executeCommand(command -> {
+            clock.setCurrentTime(timer.getDuedate());
+            return engine.getManagementService().moveTimerToExecutableJob(timer.getId());
+        });
+        try {
+            test.run();
+        } finally {
+            clock.reset();
+        }
+    }
+
+    @Test
+    void awaitIdleReturnsIfAMessageYieldsToAFailingOne_andWaitsOnceThatIsGone() {
+        String instance = lab.startOrder("deadline", "yields");
+        String failing = publish("yields");
+        inbox.awaitIdle();
+        String cancellation = lab.publish("cancellations", Models.completion("yields", 1));
+
+        inbox.awaitIdle();
+
+        assertThat(inbox.awaitState(cancellation, "OPEN").reason()).isEqualTo("YIELDING");
+
+        // By SQL, so that nothing wakes the cancellation.
+        lab.database.update("delete from FLW_PUBSUB_INBOX where MESSAGE_ID_ = '" + failing + "'");
+        inbox.awaitIdle();
+
+        assertThat(lab.tasks(instance)).isOne();
     }
 
     /** The keys differ, so the first delivery does not make the plugin offer the second message. */

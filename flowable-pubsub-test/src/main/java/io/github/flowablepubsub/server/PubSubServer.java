@@ -26,8 +26,10 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -143,6 +145,16 @@ public final class PubSubServer implements AutoCloseable {
     /** Returns {@code 127.0.0.1:PORT}, for a client's endpoint or for {@code PUBSUB_EMULATOR_HOST}. */
     public String endpoint() {
         return HOST + ":" + port();
+    }
+
+    /**
+     * Returns the clock that gives the messages their publish times, in the system's time zone. While {@link
+     * Interleavings} let time pass, it shows the time of the run, as the engine's clock does. Give it to the code that
+     * computes deadlines, in place of the system's clock.
+     */
+    public Clock clock() {
+        InstantSource time = registry::time;
+        return time.withZone(ZoneId.systemDefault());
     }
 
     /**

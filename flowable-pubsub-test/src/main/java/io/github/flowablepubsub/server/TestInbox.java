@@ -119,7 +119,8 @@ public final class TestInbox {
     /**
      * Blocks until no message is unacked or due, and no job is due or running. Covers all Pub/Sub subscriptions and
      * channels. Waiting and parked messages do not count, nor do timers and retries that are due later. This method
-     * therefore also returns when a process step has failed and awaits a retry.
+     * therefore also returns when a process step has failed and awaits a retry, even if messages yield to it, or its
+     * message holds a timer.
      *
      * <p>On a channel with {@code receiverDelegateExpression}, only the look-up can tell whether a waiting message has
      * a receiver. This method therefore ends the backoff of such messages, and blocks until the look-up has found no
@@ -130,9 +131,13 @@ public final class TestInbox {
      */
     public void awaitIdle() {
         PendingWork work = new PendingWork(server.registry(), tables.database());
-        Optional<TestEngine> clock = engine.get();
+        Optional<TestEngine> found = engine.get();
+        Predicate<String> isHeldByMessage =
+                timer -> found.isPresent() && found.get().isHeldByMessage(timer);
         List<String> busy = Polling.until(
-                timeout, () -> work.describe(clock.map(TestEngine::now).orElseGet(Instant::now)), List::isEmpty);
+                timeout,
+                () -> work.describe(found.map(TestEngine::now).orElseGet(Instant::now), isHeldByMessage),
+                List::isEmpty);
         if (!busy.isEmpty()) {
             throw new AssertionError("Still busy after " + timeout + ":\n - " + String.join("\n - ", busy));
         }
@@ -180,7 +185,7 @@ public final class TestInbox {
     }
 
     /**
-     * Removes all messages from the server, all rows from the plugin's tables, and the dead-letter jobs of parked
+     * Removes all messages from the server, all messages, pauses and audit entries from the plugin's tables, and the dead-letter jobs of parked
      * messages. Blocks until the tables stay empty. Process instances and deployments stay; see {@link
      * #resetWithInstances}.
      *

@@ -9,6 +9,7 @@ import com.google.pubsub.v1.PubsubMessage;
 import com.google.pubsub.v1.Subscription;
 import com.google.pubsub.v1.Topic;
 import io.github.flowablepubsub.server.support.Internal;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ import java.util.function.UnaryOperator;
 @Internal
 public final class Registry {
 
-    private final InstantSource clock;
+    private final InstantSource ownClock;
     private final List<Consumer<Subscription>> listeners = new CopyOnWriteArrayList<>();
     private final ConcurrentSkipListMap<String, LiveTopic> topics = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<String, LiveSubscription> subscriptions = new ConcurrentSkipListMap<>();
@@ -36,6 +37,7 @@ public final class Registry {
     private final SchemaService schemas = new SchemaService();
     private final ServerMemory memory = new ServerMemory();
     private volatile boolean implicitTopics;
+    private volatile InstantSource clock;
 
     /**
      * Creates an empty registry.
@@ -43,7 +45,21 @@ public final class Registry {
      * @param clock the source of publish times, against which retention is also measured
      */
     public Registry(InstantSource clock) {
+        this.ownClock = clock;
         this.clock = clock;
+    }
+
+    public Instant time() {
+        return clock.instant();
+    }
+
+    /** Goes by another clock, until {@link #useOwnClock} is called. */
+    public void follow(InstantSource other) {
+        clock = other;
+    }
+
+    public void useOwnClock() {
+        clock = ownClock;
     }
 
     public synchronized Topic createTopic(Topic config) {

@@ -88,7 +88,7 @@ public record InboxTables(DataSource database) {
     }
 
     /**
-     * Deletes all rows of the plugin's tables, and the dead-letter jobs of parked messages. Returns true if there was
+     * Deletes all rows of the plugin's tables but the watermarks, and the dead-letter jobs of parked messages. Returns true if there was
      * nothing to delete.
      */
     public boolean deleteAll() {
@@ -112,8 +112,11 @@ public record InboxTables(DataSource database) {
             connection.setAutoCommit(true); // holding locks across tables would deadlock with a running delivery
             try {
                 int deleted = 0;
-                for (String table : tables(connection).stream().filter(chosen).toList()) {
-                    deleted += statement.executeUpdate("delete from " + table);
+                for (String table : tables(connection)) {
+                    // The running consumers keep their watermarks. Without them, timers would be held.
+                    if (chosen.test(table) && !table.equalsIgnoreCase(PREFIX + "WATERMARK")) {
+                        deleted += statement.executeUpdate("delete from " + table);
+                    }
                 }
                 return deleted + deleteJobs(connection);
             } finally {

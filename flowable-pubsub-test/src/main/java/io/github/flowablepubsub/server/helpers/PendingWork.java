@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -29,6 +31,9 @@ public record PendingWork(Registry server, DataSource database, PolledMessages p
      * detect, such as a plain BPMN message event.
      */
     private static final Duration WAKE_UP = Duration.ofMillis(250);
+
+    /** The lock owner of a timer that the plugin holds. */
+    static final String HOLD = "pubsub-timer-hold";
 
     private static final int MAX_NAMED = 5;
 
@@ -65,6 +70,14 @@ public record PendingWork(Registry server, DataSource database, PolledMessages p
                         and b.REASON_ <> 'IN_WORK' and b.NEXT_ATTEMPT_ > current_timestamp(6))))"""
                     .formatted(PolledMessages.IS_POLLED));
 
+    /** The messages that yield, unless to an open message: that one is due itself, or awaits its retry. */
+    private static final Kind YIELDING = new Kind(
+            "yielding messages",
+            MESSAGE,
+            """
+            FLW_PUBSUB_INBOX i where i.STATE_ = 'OPEN' and i.REASON_ = 'YIELDING'
+                and not exists (select 1 from FLW_PUBSUB_INBOX o where o.ID_ = i.YIELDS_TO_ and o.STATE_ = 'OPEN')""");
+
     private static final Kind POLLED =
             new Kind("waiting messages that the next sweep offers to their look-up", MESSAGE, PolledMessages.ROWS);
 
@@ -86,7 +99,10 @@ public record PendingWork(Registry server, DataSource database, PolledMessages p
 
     private static final Kind TIMERS = new Kind("due timer jobs", JOB, "ACT_RU_TIMER_JOB where DUEDATE_ <= ?");
 
-    private static final Kind RUNNING = new Kind("running jobs", JOB, "ACT_RU_JOB where LOCK_EXP_TIME_ is not null");
+    private static final Kind RUNNING = new Kind(
+            "running jobs",
+            JOB,
+            "ACT_RU_JOB where LOCK_EXP_TIME_ is not null and coalesce(LOCK_OWNER_, '') <> '" + HOLD + "'");
 
     public PendingWork(Registry server, DataSource database) {
         this(server, database, new PolledMessages(database));
@@ -96,6 +112,7 @@ public record PendingWork(Registry server, DataSource database, PolledMessages p
         return List.of(
                 DUE.without(ignoredRows),
                 POLLED.without(ignoredRows),
+                YIELDING,
                 WOKEN,
                 TIMERS,
                 RUNNING,
@@ -108,14 +125,34 @@ public record PendingWork(Registry server, DataSource database, PolledMessages p
      * Returns one line for each kind of pending work; empty if no work is pending.
      *
      * @param now the time of the engine's clock, which decides whether a timer job is due
+     * @param isHeldByMessage tests whether a stored message holds the timer with this job id. Such a timer is no pending
+     *     work: its message is either due itself, or awaits a retry or an operator
      */
-    public List<String> describe(Instant now) {
-        List<String> pending = pending(now);
+    public List<String> describe(Instant now, Predicate<String> isHeldByMessage) {
+        List<String> pending = pendingWithHolds(now, isHeldByMessage);
         if (pending.isEmpty() && hasWaitingMessages()) {
             Polling.sleep(WAKE_UP);
-            return pending(now.plus(WAKE_UP));
+            return pendingWithHolds(now.plus(WAKE_UP), isHeldByMessage);
         }
         return pending;
+    }
+
+    /** Reads the holds before and after the other work, because a timer can be held or released in between. */
+    private List<String> pendingWithHolds(Instant now, Predicate<String> isHeldByMessage) {
+        Set<String> held = new TreeSet<>(heldTimers());
+        List<String> pending = new ArrayList<>(pending(now));
+        held.addAll(heldTimers());
+        held.removeIf(isHeldByMessage);
+        if (!held.isEmpty()) {
+            pending.add("timers that are held until their channel has caught up: " + held.size() + " "
+                    + held.stream().limit(MAX_NAMED).toList());
+        }
+        return pending;
+    }
+
+    private List<String> heldTimers() {
+        return new InboxTables(database)
+                .query("select ID_ from ACT_RU_JOB where LOCK_OWNER_ = ?", row -> row.getString(1), HOLD);
     }
 
     /** Returns whether a stored message is due, a running job may publish one, or a connected client has one to ack. */

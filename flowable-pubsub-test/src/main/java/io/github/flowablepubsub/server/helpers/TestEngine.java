@@ -85,6 +85,14 @@ public record TestEngine(ProcessEngine engine) {
         return contents;
     }
 
+    /** Returns whether a stored message holds the timer with this job id. */
+    public boolean isHeldByMessage(String jobId) {
+        PluginObject runtime = PluginObject.runtimeOf(engine);
+        return runtime.create("engine.TestKitAccess", runtime)
+                .call("holdsTimer", jobId)
+                .as(Boolean.class);
+    }
+
     public boolean hasCases() {
         return caseKinds().stream().anyMatch(kind -> kind.query().count() > 0);
     }
@@ -153,7 +161,8 @@ public record TestEngine(ProcessEngine engine) {
         try {
             return engine.getManagementService().executeCommand(context -> {
                 for (Job job : engine.getManagementService().createJobQuery().list()) {
-                    if (((JobEntity) job).getLockExpirationTime() != null) {
+                    JobEntity entity = (JobEntity) job;
+                    if (entity.getLockExpirationTime() != null && !PendingWork.HOLD.equals(entity.getLockOwner())) {
                         return Optional.of(new IllegalStateException(
                                 "job " + job.getId() + " at " + job.getElementId() + " is still running"));
                     }

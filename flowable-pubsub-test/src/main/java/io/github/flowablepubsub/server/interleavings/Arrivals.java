@@ -34,6 +34,7 @@ final class Arrivals {
     private final Map<PluginInternals.Source, Long> earlierDuplicates = new HashMap<>();
     private final List<RunMessage> pending = new ArrayList<>();
     private final List<RunMessage> arrived = new ArrayList<>();
+    private final List<RunMessage> publications = new ArrayList<>();
 
     /** The rows as last read, in the sequence of their lanes. */
     private List<InboxRow> rows = List.of();
@@ -123,6 +124,27 @@ final class Arrivals {
         return Collections.unmodifiableList(arrived);
     }
 
+    /** Returns the messages that were published, in that sequence. A sent one may not have arrived yet. */
+    List<RunMessage> published() {
+        return Collections.unmodifiableList(publications);
+    }
+
+    /** Returns the message with this row; empty if it is not of the run's server, like an entered one. */
+    Optional<RunMessage> withRow(long id) {
+        return all().filter(message -> message.rows.stream().anyMatch(row -> row.id() == id))
+                .findFirst();
+    }
+
+    /** Lets the sent messages arrive to which an arrived one yields, because the plugin delivers them first. */
+    void admitAwaited() {
+        for (InboxRow row : rows) {
+            Long older = row.yieldsTo();
+            if (row.isYielding() && older != null) {
+                withRow(older).filter(pending::contains).ifPresent(this::admit);
+            }
+        }
+    }
+
     /**
      * Lets a message arrive, and returns when its channels have stored or dropped it. Sent messages that are older in
      * one of its lanes arrive with it, because the plugin delivers them first.
@@ -134,6 +156,7 @@ final class Arrivals {
             message.id = stage.server
                     .publish(message.publication.topic(), List.of(message.publication.content()))
                     .get(0);
+            publications.add(message);
             awaitStored();
         }
         admit(message);
@@ -205,6 +228,7 @@ final class Arrivals {
                     RunMessage message =
                             new RunMessage(Step.Kind.SENT, "s" + ++sent, new Scenario.Publication(topic, published));
                     message.id = published.getMessageId();
+                    publications.add(message);
                     pending.add(message);
                 }
             }
@@ -227,10 +251,10 @@ final class Arrivals {
                 .toList());
     }
 
-    /** Returns whether an older message of the row's lane awaits a retry, which the row has to wait for. */
-    boolean isBehindFailure(InboxRow row) {
+    /** Returns whether an older message of the row's lane awaits a retry or yields, so that the row has to wait. */
+    boolean isBehindOlder(InboxRow row) {
         return rows.subList(0, rows.indexOf(row)).stream()
-                .anyMatch(older -> older.lane().equals(row.lane()) && older.isFailing());
+                .anyMatch(older -> older.lane().equals(row.lane()) && (older.isFailing() || older.isYielding()));
     }
 
     private Stream<RunMessage> all() {

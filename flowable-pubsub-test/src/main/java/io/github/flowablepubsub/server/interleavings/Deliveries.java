@@ -11,11 +11,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the messages that have arrived in one run, one at a time, and words their outcomes.
  *
- * <p>After each step, the waiting and failing messages get another attempt, in the sequence of their arrival. In
+ * <p>After each step, the waiting, yielding and failing messages get another attempt, in the sequence of their arrival. In
  * production, that attempt may come later, as after a look-up's backoff. The runs in which the message arrives later
  * cover that.
  */
@@ -59,6 +60,7 @@ final class Deliveries {
     private final Map<Long, String> reported = new HashMap<>();
 
     private final List<Stored> delivered = new ArrayList<>();
+    private boolean yielded;
 
     Deliveries(Stage stage, Arrivals arrivals, ModelNames names) {
         this.stage = stage;
@@ -91,7 +93,7 @@ final class Deliveries {
         List<Change> changes = new ArrayList<>();
         Set<Long> attempted = new HashSet<>();
         long deadline = System.nanoTime() + stage.timeout.toNanos();
-        noteChanges(changes, /* afterAttempt= */ false);
+        noteChanges(changes, /* attempted= */ null);
         for (Optional<Stored> next = next(attempted); next.isPresent(); next = next(attempted)) {
             InboxRow row = next.get().row();
             if (System.nanoTime() - deadline > 0) {
@@ -105,10 +107,17 @@ final class Deliveries {
             attempted.add(row.id());
             stage.plugin.deliverNext(row.lane());
             arrivals.refresh();
+            arrivals.admitAwaited();
             int before = delivered.size();
-            noteChanges(changes, /* afterAttempt= */ true);
+            int changesBefore = changes.size();
+            noteChanges(changes, row.lane());
             if (delivered.size() > before) {
                 attempted.clear();
+            } else if (changes.size() > changesBefore) {
+                // The message to which they yield may have been parked, or have found no receiver.
+                all().map(Stored::row)
+                        .filter(other -> other.isYielding() && other.id() != row.id())
+                        .forEach(other -> attempted.remove(other.id()));
             }
         }
         return changes;
@@ -117,20 +126,23 @@ final class Deliveries {
     /** The plugin itself opens a held-back row, when the message before it has left the lane. */
     private Optional<Stored> next(Set<Long> attempted) {
         return find(row -> {
-            boolean mayGetFurther =
-                    row.isFailing() || (row.is("WAITING") && !row.hasReason("HELD_BACK") && row.mayHaveReceiver());
-            return (row.isDue() || (mayGetFurther && !attempted.contains(row.id()))) && !arrivals.isBehindFailure(row);
+            boolean mayGetFurther = row.isFailing()
+                    || row.isYielding()
+                    || (row.is("WAITING") && !row.hasReason("HELD_BACK") && row.mayHaveReceiver());
+            return (row.isDue() || (mayGetFurther && !attempted.contains(row.id()))) && !arrivals.isBehindOlder(row);
         });
     }
 
-    private void noteChanges(List<Change> changes, boolean afterAttempt) {
+    private void noteChanges(List<Change> changes, InboxRow.@Nullable Lane attempted) {
         for (Stored stored : all().toList()) {
             InboxRow row = stored.row();
             boolean known = row.isDelivered()
                     && delivered.stream().anyMatch(done -> done.row().id() == row.id());
-            String outcome = row.isDue() || known ? null : describe(row);
+            // A woken row still has the reason of its last attempt.
+            boolean mayBeWoken = row.isYielding() && !row.lane().equals(attempted);
+            String outcome = row.isDue() || known || mayBeWoken ? null : describe(row);
             if (outcome != null && !outcome.equals(reported.put(row.id(), outcome))) {
-                if (row.isDelivered() && !afterAttempt) {
+                if (row.isDelivered() && attempted == null) {
                     throw Stage.sharedDatabase(
                             "it has delivered message " + stored.message().name());
                 } else if (row.isDelivered()) {
@@ -150,6 +162,12 @@ final class Deliveries {
             return "is delivered" + receivers(row);
         } else if (row.isFailing()) {
             return "fails in its delivery, which is rolled back";
+        } else if (row.isYielding()) {
+            yielded = true;
+            return Optional.ofNullable(row.yieldsTo())
+                    .flatMap(arrivals::withRow)
+                    .map(older -> "yields to message " + older.name() + ", which was published earlier")
+                    .orElse("yields to a timer that was due before it was published");
         } else if (row.is("WAITING") && row.hasReason("NO_MATCH")) {
             return "waits for a receiver";
         } else if (row.is("WAITING") && row.hasReason("HELD_BACK")) {
@@ -184,6 +202,10 @@ final class Deliveries {
     /** Returns the first message, in the sequence of arrival, whose row meets the condition. */
     Optional<Stored> find(Predicate<InboxRow> condition) {
         return all().filter(stored -> condition.test(stored.row())).findFirst();
+    }
+
+    boolean hasYielded() {
+        return yielded;
     }
 
     /** Returns the delivered messages, in the sequence of their delivery. */

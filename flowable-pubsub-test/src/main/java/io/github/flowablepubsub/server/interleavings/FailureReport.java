@@ -38,6 +38,11 @@ final class FailureReport {
         }
         text.append('\n').append(introduction).append('\n');
         appendSteps(text, run);
+        if (!run.publishTimes().isEmpty() && !run.endless()) {
+            text.append(
+                    "\nAn instance gets its messages and timers by publish time and due date. The publish times:\n");
+            run.publishTimes().forEach(line -> text.append(line.indent(2)));
+        }
         if (run.repeatedStep()) {
             text.append("\nThe loser of a race repeats its steps, as in production. Their calls must be idempotent,\n")
                     .append("and your check must allow the repeated call, for example by collecting calls in a set.\n");

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param triggered the column {@code TRIGGERED_}
  * @param mayHaveReceiver false only if the row waits for an event subscription that does not exist, and has not expired
  * @param untilExpiry what is left of its time to live; null if the row does not wait, or does not expire
+ * @param yieldsTo the row of the older message that goes first; null if there is none
  */
 record InboxRow(
         long id,
@@ -20,7 +21,8 @@ record InboxRow(
         StoredOutcome outcome,
         @Nullable String triggered,
         boolean mayHaveReceiver,
-        @Nullable Duration untilExpiry) {
+        @Nullable Duration untilExpiry,
+        @Nullable Long yieldsTo) {
 
     /** The messages of a channel with one order key, which are delivered oldest first. */
     record Lane(String channel, String tenant, String orderKey) {}
@@ -40,9 +42,14 @@ record InboxRow(
         return is("OPEN") && FAILURES.stream().anyMatch(this::hasReason);
     }
 
+    /** Returns whether the last delivery attempt has let an older message or a timer go first. */
+    boolean isYielding() {
+        return is("OPEN") && hasReason("YIELDING");
+    }
+
     /** Returns whether the message is new or woken, and awaits a delivery attempt. */
     boolean isDue() {
-        return is("OPEN") && !isFailing();
+        return is("OPEN") && !isFailing() && !isYielding();
     }
 
     boolean isOf(PluginInternals.Source source) {

@@ -30,7 +30,7 @@ record InboxRows(DataSource database) {
                         on s.EVENT_TYPE_ = k.EVENT_KEY_ and coalesce(s.CONFIGURATION_, '*') = k.CONFIGURATION_
                         where k.INBOX_ID_ = i.ID_)
                 then 1 else 0 end,
-                case when i.STATE_ = 'WAITING' then i.EXPIRES_AT_ end, current_timestamp(6)
+                case when i.STATE_ = 'WAITING' then i.EXPIRES_AT_ end, current_timestamp(6), i.YIELDS_TO_
             from FLW_PUBSUB_INBOX i order by i.PUBLISHED_AT_, i.ID_""";
 
     /** The reason is set first, because MySQL assigns from left to right. */
@@ -63,7 +63,8 @@ record InboxRows(DataSource database) {
                     new StoredOutcome(channel, found.getString(7), found.getString(8), found.getString(9)),
                     found.getString(10),
                     found.getInt(11) == 1,
-                    untilExpiry(found.getTimestamp(12), found.getTimestamp(13)));
+                    untilExpiry(found.getTimestamp(12), found.getTimestamp(13)),
+                    found.getObject(14, Long.class));
         });
     }
 
@@ -71,7 +72,7 @@ record InboxRows(DataSource database) {
         return expiry == null ? null : Duration.between(now.toInstant(), expiry.toInstant());
     }
 
-    /** Opens a waiting row as a wake-up does, or ends the backoff of a failing one. */
+    /** Opens a waiting row as a wake-up does, or ends the backoff of a failing or yielding one. */
     void makeDue(InboxRow row) {
         update(MAKE_DUE.replace("?", Long.toString(row.id())), "make the message in row " + row.id() + " due");
     }

@@ -134,6 +134,9 @@ final class MessageChecks {
                 .find(InboxRow::isFailing)
                 .map(failing -> problem(failing.row(), "keeps failing in its delivery", errorOf(failing.row())))
                 .or(() -> deliveries
+                        .find(InboxRow::isYielding)
+                        .map(stuck -> problem(stuck.row(), "still yields at the end of the run", errorOf(stuck.row()))))
+                .or(() -> deliveries
                         .find(row -> row.is("WAITING") && row.hasReason("NO_EVENT_DEFINITION"))
                         .map(unknown -> problem(unknown.row(), "has no event definition", errorOf(unknown.row()))));
     }

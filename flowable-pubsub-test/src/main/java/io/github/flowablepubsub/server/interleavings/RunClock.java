@@ -15,9 +15,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The plugin compares the age of an instance, by the engine's clock, with that of a row, by the database's clock. So
  * both get the same jumps, and the engine's clock, which stands still once it is set, also gets the real time of each
- * step. In a test without timers, neither is touched.
+ * step. The server follows the engine's clock, so that publish times and due dates can be compared. In a test without
+ * timers, no clock is touched.
  */
 final class RunClock implements AutoCloseable {
+
+    /** The precision of publish times and due dates. At least that much time passes between two steps. */
+    private static final Duration TICK = Duration.ofMillis(1);
 
     private final Stage stage;
     private final boolean used;
@@ -37,6 +41,7 @@ final class RunClock implements AutoCloseable {
         earlierSetting = used && standsStill() ? engineClock.getCurrentCalendar() : null;
         if (used) {
             set(stage.testEngine.now());
+            stage.server.follow(stage.testEngine::now);
         }
     }
 
@@ -101,9 +106,34 @@ final class RunClock implements AutoCloseable {
         }
     }
 
+    /** Moves on as {@link #moveTo} does, but stops a moment before the due date. Returns false if that has passed. */
+    boolean moveToJustBefore(Duration time, Instant dueDate, List<String> sentences) {
+        boolean isAhead = stage.testEngine.now().isBefore(dueDate);
+        moveTo(time, dueDate, sentences);
+        if (isAhead) {
+            set(dueDate.minus(TICK));
+        }
+        return isAhead;
+    }
+
+    /** Ends the moment before a due date. */
+    void pass(Instant dueDate) {
+        if (!stage.testEngine.now().isAfter(dueDate)) {
+            set(dueDate.plus(TICK));
+        }
+    }
+
+    /** Returns the time of the run in words, such as {@code 14 days after the start}. */
+    String describe() {
+        return elapsed.isZero() ? "at the start" : inWords(elapsed) + " after the start";
+    }
+
     private void jump(long seconds) {
         long now = System.nanoTime();
-        set(stage.testEngine.now().plusNanos(now - lastSet).plusSeconds(seconds));
+        set(stage.testEngine
+                .now()
+                .plusNanos(Math.max(TICK.toNanos(), now - lastSet))
+                .plusSeconds(seconds));
         lastSet = now;
         if (seconds > 0) {
             stage.rows.age(seconds);
@@ -128,6 +158,7 @@ final class RunClock implements AutoCloseable {
 
     @Override
     public void close() {
+        stage.server.useOwnClock();
         if (earlierSetting != null) {
             engineClock.setCurrentCalendar(earlierSetting);
         } else if (used) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.flowable.job.api.Job;
@@ -28,6 +29,7 @@ final class RunPlayer {
     private final JobSteps jobs;
     private final RunClock clock;
     private final Timers timers;
+    private final PublishTimes publishTimes;
     private final Partners partners;
     private final ModelNames names;
     private final MessageChecks messageChecks;
@@ -49,6 +51,7 @@ final class RunPlayer {
         this.clock = clock;
         names = new ModelNames(stage.engine, observer);
         arrivals = new Arrivals(stage, scenario);
+        publishTimes = new PublishTimes(arrivals, clock);
         deliveries = new Deliveries(stage, arrivals, names);
         partners = new Partners(stage, scenario, arrivals, clock, coverage);
         jobs = new JobSteps(stage, deliveries);
@@ -60,15 +63,23 @@ final class RunPlayer {
 
     RunResult play(MoveChooser chooser) {
         scenario.setUps.forEach(Runnable::run);
+        arrivals.collectSent();
         Optional<Problem> problem = takeSteps(chooser);
-        arrivals.collectSent(); // so that no message is stored after the run is deleted
         chooser.runEnded();
         if (stage.testEngine.hasCases()) {
             throw new IllegalStateException("The interleavings can't play cases (CMMN), but a run has started one");
         }
         coverage.addRun(arrivals.arrived(), names);
         problem = problem.or(this::checkEnd).or(this::runAssertions);
-        return new RunResult(steps, moves, jobs.hasRepeatedStep() || repeatedDelivery, endless, problem.orElse(null));
+        // Without a timer or a message that has yielded, the steps show the sequence.
+        boolean timeMatters = timers.hasFired() || !clock.elapsed().isZero() || deliveries.hasYielded();
+        return new RunResult(
+                steps,
+                timeMatters ? publishTimes.lines() : List.of(),
+                moves,
+                jobs.hasRepeatedStep() || repeatedDelivery,
+                endless,
+                problem.orElse(null));
     }
 
     private Optional<Problem> takeSteps(MoveChooser chooser) {
@@ -97,6 +108,8 @@ final class RunPlayer {
                 chooser.reached(takeVisits());
             }
             steps.add(String.join("\n", sentences));
+            arrivals.collectSent();
+            publishTimes.noteStep(steps.size());
             List<Job> cancelled = observer.takeCancelled();
             Optional<Problem> problem = Optional.ofNullable(failure)
                     .or(messageChecks::afterStep)
@@ -108,7 +121,6 @@ final class RunPlayer {
     }
 
     private List<Step> possible() {
-        arrivals.collectSent();
         List<Step> answers = partners.possible();
         if (!answers.isEmpty()) {
             return answers;
@@ -173,21 +185,47 @@ final class RunPlayer {
             sentences.addAll(stage.deliver(() -> deliveries.arrive(step)).sentences());
             return null;
         }
-        // A message that races a timer is published after the due date, so the plugin does not hold the timer for it.
-        Step work = overtaking != null && step.kind().isMessage() ? overtaking.rival() : step;
-        if (work.kind() == Step.Kind.TIMER) {
-            timers.awaitDueDate(work, sentences);
+        Problem problem;
+        if (overtaking != null && step.kind().isMessage()) {
+            Step rival = overtaking.rival();
+            problem = rival.kind() == Step.Kind.TIMER
+                    ? arriveAtLastMoment(step, rival, sentences)
+                    : overtakeDelivery(step, meanwhile -> perform(rival, null, meanwhile), sentences);
+        } else {
+            if (step.kind() == Step.Kind.TIMER) {
+                timers.awaitDueDate(step, sentences);
+            }
+            problem = perform(step, overtaking, sentences);
         }
-        Problem problem = step.kind().isMessage()
-                ? overtakeDelivery(step, work, sentences)
-                : perform(step, overtaking, sentences);
         sentences.addAll(stage.deliver(deliveries::catchUp));
         return problem;
     }
 
-    private @Nullable Problem overtakeDelivery(Step message, Step rival, List<String> sentences) {
+    /** The timer becomes due during the message's delivery. It overtakes the delivery unless the plugin holds it. */
+    private @Nullable Problem arriveAtLastMoment(Step message, Step timer, List<String> sentences) {
+        EngineSteps.Work work = engineSteps.of(timer);
+        if (timers.awaitLastMoment(timer, sentences)) {
+            publishTimes.noteLastMoment(arrivals.messageOf(message), work.elementId());
+        }
+        Problem problem = overtakeDelivery(
+                message,
+                meanwhile -> {
+                    timers.endLastMoment(timer);
+                    if (stage.plugin.holdsTimer(timer.id())) {
+                        meanwhile.add(work.title() + " is due, but is held for a message that was published in time.");
+                        return null;
+                    }
+                    return fire(work, null, meanwhile);
+                },
+                sentences);
+        timers.endLastMoment(timer);
+        return problem;
+    }
+
+    private @Nullable Problem overtakeDelivery(
+            Step message, Function<List<String>, @Nullable Problem> rival, List<String> sentences) {
         DeliveryRace race = new DeliveryRace(stage, deliveries);
-        Problem problem = race.play(message, meanwhile -> perform(rival, null, meanwhile), sentences);
+        Problem problem = race.play(message, rival, sentences);
         repeatedDelivery |= race.wasLost();
         return problem;
     }

@@ -132,9 +132,25 @@ final class Timers {
         moveTo(Objects.requireNonNull(known.get(timer.id())), sentences);
     }
 
+    /** Does what {@link #awaitDueDate} does, but stops a moment earlier. Returns false if the timer is due already. */
+    boolean awaitLastMoment(Step step, List<String> sentences) {
+        Timer timer = Objects.requireNonNull(known.get(step.id()));
+        boolean isAhead = clock.moveToJustBefore(timer.time(), timer.dueDate(), sentences);
+        sentences.addAll(stage.deliver(deliveries::catchUp));
+        return isAhead;
+    }
+
+    void endLastMoment(Step timer) {
+        clock.pass(Objects.requireNonNull(known.get(timer.id())).dueDate());
+    }
+
     private void moveTo(Timer timer, List<String> sentences) {
         clock.moveTo(timer.time(), timer.dueDate(), sentences);
         sentences.addAll(stage.deliver(deliveries::catchUp));
+    }
+
+    boolean hasFired() {
+        return fired > 0;
     }
 
     void noteFired(String elementId) {
