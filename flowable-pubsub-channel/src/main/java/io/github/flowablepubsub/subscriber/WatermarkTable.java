@@ -31,7 +31,7 @@ final class WatermarkTable implements InstantSource {
     private final long writesUntilDead;
 
     /** For how many of this node's writes each row has stood still. So an outage or a read-only database doesn't count. */
-    private Map<Watermark, Long> unchanged = Map.of();
+    private Map<Watermark, Long> unchanged = new HashMap<>();
 
     private volatile Duration offset = Duration.ZERO;
 

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.operations.InboxQueryContract;
 import io.github.flowablepubsub.operations.OperatorRowContract;
+import io.github.flowablepubsub.subscriber.WatermarkContract;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ abstract class InboxContract
                 WakeUpContract,
                 RetentionContract,
                 StateContract,
+                WatermarkContract,
                 InboxQueryContract,
                 OperatorRowContract {
 

@@ -1,10 +1,8 @@
 package io.github.flowablepubsub.engine.timers;
 
-import static io.github.flowablepubsub.engine.timers.Deadlines.HELD;
 import static io.github.flowablepubsub.inbox.ChannelPause.Scope.CONSUMPTION;
 import static io.github.flowablepubsub.lab.Lab.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.api.gax.core.CredentialsProvider;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -84,13 +82,13 @@ class TimerNodesTest {
     }
 
     @Test
-    void aNodeThatOnlyRunsJobsKnowsOfPausesAndOfAnotherNodesBacklog() {
+    void aNodeThatOnlyRunsJobsKnowsOfPauses() {
         String paid = lab.startOrder("payment", "paid");
         String unpaid = lab.startOrder("payment", "unpaid");
         stopExecutor();
         orders.pause("payment", CONSUMPTION);
         orders.awaitConsumer("payment", State.PAUSED);
-        String payment = orders.pay("payment", "paid");
+        orders.pay("payment", "paid");
         orders.pass(paid, unpaid);
 
         try (Node jobsOnly = Node.start(
@@ -99,22 +97,12 @@ class TimerNodesTest {
                     "both timers to be held", () -> jobsOnly.pubsub.heldTimers().count() == 2);
             orders.resume("payment");
             assertThat(orders.outcome(paid)).containsExactly("paid");
-
-            // The payment's row stands for a backlog that is still arriving, beyond the time that a resumption gets.
-            String arriving =
-                    "update FLW_PUBSUB_INBOX set RECEIVED_AT_ = now() + interval '1 hour' where MESSAGE_ID_ = '"
-                            + payment + "'";
-            lab.inbox.sql(arriving);
-            await().during(Duration.ofSeconds(14))
-                    .atMost(Duration.ofMinutes(1))
-                    .until(() -> lab.database.count("ACT_RU_JOB", HELD) == 1);
-            lab.inbox.sql(arriving.replace("+", "-"));
             assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
         }
     }
 
     @Test
-    void aChannelThatCannotReachPubSubHoldsNoTimer() {
+    void aChannelWhoseSubscriptionIsGoneHoldsNoTimer() {
         String unpaid = lab.startOrder("payment", "unpaid");
         lab.server.deleteSubscription("payment-sub");
         orders.awaitConsumer("payment", State.CONNECTING);
@@ -125,7 +113,7 @@ class TimerNodesTest {
     }
 
     @Test
-    void aChannelWhoseCredentialsKeepFailingSlowlyHoldsNoTimerForLong() {
+    void aNodeWhoseCredentialsKeepFailingHoldsNoTimerBesideAHealthyNode() {
         String unpaid = lab.startOrder("payment", "unpaid");
         stopExecutor();
         orders.pass(unpaid);
