@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.ChannelId;
 import java.util.Collection;
 import java.util.List;
 import org.apache.ibatis.annotations.Param;
@@ -32,4 +33,8 @@ public interface WatermarkMapper {
     List<String> lock(@Param("consumers") Collection<String> consumers);
 
     void remove(@Param("consumers") Collection<String> consumers);
+
+    /** Returns the publish time of the channel's oldest yielding message, in microseconds. Reads all its open rows. */
+    @Nullable
+    Long oldestYielding(@Param("channel") ChannelId channel);
 }

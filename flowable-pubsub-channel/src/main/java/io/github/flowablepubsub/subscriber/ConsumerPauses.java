@@ -8,6 +8,7 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.PausedChannels;
 import io.github.flowablepubsub.support.Texts;
@@ -32,9 +33,16 @@ public final class ConsumerPauses {
     private final ChannelRegistry channels;
     private final MessageStore store;
     private final PausedChannels paused;
+    private final StalledBacklogs stalls;
     private final Set<ChannelId> atBacklog = ConcurrentHashMap.newKeySet();
 
-    public ConsumerPauses(ChannelRegistry channels, MessageStore store, PausedChannels paused) {
+    public ConsumerPauses(
+            ChannelRegistry channels,
+            MessageStore store,
+            PausedChannels paused,
+            InboxTransactions transactions,
+            Watermarks watermarks) {
+        this.stalls = new StalledBacklogs(transactions, watermarks);
         this.paused = paused;
         this.channels = channels;
         this.store = store;
@@ -47,7 +55,7 @@ public final class ConsumerPauses {
         if (pause != null && (pause.scope() == ChannelPause.Scope.CONSUMPTION || acksAfterCorrelation(channel))) {
             return "it was paused by " + Texts.printable(pause.actor());
         }
-        return atBacklog.contains(channel)
+        return atBacklog.contains(channel) && !stalls.mustPull(channel)
                 ? "it has more open and waiting messages than consumer.pauseAtBacklog. It resumes below half of that"
                         + " limit, or within the limit once no message is open. If the waiting messages alone exceed"
                         + " the limit, deploy the channel with a higher limit"
@@ -74,6 +82,11 @@ public final class ConsumerPauses {
         } else if (open == 0 || 2 * backlog < limit) {
             // Also resume once no row is open, because the relay can't reduce a backlog of only WAITING rows.
             atBacklog.remove(channel.id());
+        }
+        if (atBacklog.contains(channel.id())) {
+            stalls.overLimit(channel, backlog);
+        } else {
+            stalls.withinLimit(channel.id());
         }
     }
 

@@ -64,7 +64,6 @@ public final class Watermarks {
     }
 
     private final ChannelRegistry channels;
-    private final ConsumerPauses pauses;
     private final WatermarkTable table;
     private final Duration quiet;
     private final Duration lease;
@@ -82,14 +81,8 @@ public final class Watermarks {
      * @param quiet how long Pub/Sub may take to send the next message of a backlog
      * @param lease how long Pub/Sub may take to notice that a consumer is dead
      */
-    public Watermarks(
-            InboxTransactions transactions,
-            ChannelRegistry channels,
-            ConsumerPauses pauses,
-            Duration quiet,
-            Duration lease) {
+    public Watermarks(InboxTransactions transactions, ChannelRegistry channels, Duration quiet, Duration lease) {
         this.channels = channels;
-        this.pauses = pauses;
         this.table = new WatermarkTable(transactions, quiet);
         this.quiet = quiet;
         this.lease = lease;
@@ -103,7 +96,7 @@ public final class Watermarks {
     public boolean isCatchingUp(ChannelId channel, Instant before) {
         Set<String> subscriptions =
                 channels.find(channel).map(RegisteredChannel::subscriptions).orElse(Set.of());
-        if (phase == Phase.STOPPED || subscriptions.isEmpty() || pauses.reason(channel) != null) {
+        if (phase == Phase.STOPPED || subscriptions.isEmpty()) {
             return false;
         }
         return isIgnorant(before)

@@ -44,4 +44,11 @@
     <delete id="remove">
         delete from ${prefix}FLW_PUBSUB_WATERMARK <include refid="ofConsumers"/>
     </delete>
+
+    <select id="oldestYielding" resultType="long" flushCache="true">
+        <include refid="pubsub.select"/> <include refid="pubsub.micros"><property name="column" value="min(PUBLISHED_AT_)"/></include>
+        from <include refid="pubsub.openByLane"><property name="row" value="r"/></include>
+        where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId}
+            and STATE_ = 'OPEN' and <include refid="pubsub.anyOrderKey"/> and REASON_ = 'YIELDING'
+    </select>
 </mapper>

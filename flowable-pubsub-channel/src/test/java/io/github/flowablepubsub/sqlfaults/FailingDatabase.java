@@ -116,7 +116,7 @@ final class FailingDatabase {
     private synchronized Fault faultOf(String name) {
         boolean periodic = Thread.currentThread()
                 .getName()
-                .matches("pubsub-(sweep|scheduler|heartbeat|monitor-.*)|.*(acquire|reset).*");
+                .matches("pubsub-(sweep|scheduler|watermarks|heartbeat|monitor-.*)|.*(acquire|reset).*");
         if (!periodic) {
             lastWork = Instant.now();
         }

@@ -121,7 +121,7 @@ class LongTransactionTest {
     }
 
     private Costs deliver(String order) {
-        counted.begin(thread -> thread.startsWith("pubsub-"));
+        counted.begin(thread -> thread.startsWith("pubsub-") && !thread.equals("pubsub-watermarks"));
         String id = server.publish("replies", ByteString.copyFromUtf8(Models.completion(order, 1)), Map.of(), "");
         inbox.messageInState(id, "WAITING");
         node.engine.getRuntimeService().startProcessInstanceByKey("order-fulfilment", Map.of("auftragId", order));

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.subscriber;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.store.InboxFixture;
 import io.github.flowablepubsub.subscriber.SubscriptionProgress.Contact;
 import io.github.flowablepubsub.subscriber.SubscriptionProgress.Seen;
@@ -9,7 +10,9 @@ import io.github.flowablepubsub.subscriber.Watermark.State;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Tests the table of watermarks, and how a node judges the silence of another. */
@@ -78,6 +81,20 @@ public interface WatermarkContract {
 
         assertThat(read(table, "silent")).extracting(Seen::contact).containsExactly(Contact.DEAD);
         assertThat(read(table, "leasing")).extracting(Seen::contact).containsExactly(Contact.SILENT);
+    }
+
+    @Test
+    default void aWatermarkMustPassOnlyTheYieldingMessagesOfAStalledChannel() {
+        ChannelId channel = fixture().newChannel();
+        long row = fixture().stored(channel, "late", "late", "e");
+        Supplier<Optional<Instant>> oldest = () -> fixture()
+                .call(session -> Optional.ofNullable(session.watermarks().oldestYielding(channel)))
+                .map(Watermark::time);
+        assertThat(oldest.get()).isEmpty();
+
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set REASON_ = 'YIELDING' where ID_ = " + row);
+
+        assertThat(oldest.get()).contains(InboxFixture.NOON.toInstant());
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.PubSubServer;
+import io.github.flowablepubsub.subscriber.Watermarks;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that idle channels share threads and polling queries, so that each further channel adds almost no load. */
 @Tag("flat-cost")
 class IdleChannelsTest {
-    private static final int CHANNELS = 30;
+    private static final int CHANNELS = 31;
 
     @Test
     @Tag("extended")
@@ -44,6 +45,9 @@ class IdleChannelsTest {
                                 .setSweepInterval(Duration.ofMillis(100))
                                 .setRetentionInterval(Duration.ofMillis(1200)),
                         engine -> engine.setDataSource(source))) {
+            await("no watermarks without a channel")
+                    .during(Watermarks.INTERVAL.multipliedBy(2))
+                    .until(() -> count(statements, "from flw_pubsub_watermark") == 0);
             Map<String, String> files = new HashMap<>(Map.of("e.event", Models.EVENT));
             server.createTopic("orders");
             for (int i = 0; i < CHANNELS; i++) {
@@ -63,12 +67,19 @@ class IdleChannelsTest {
             statements.clear();
             await().until(() -> wholePasses(statements) >= 3);
             assertThat(statements.size() / wholePasses(statements)).isLessThan(100);
+            // One statement records all channels.
+            assertThat(count(statements, "into flw_pubsub_watermark"))
+                    .isBetween(1L, count(statements, "from flw_pubsub_watermark") + 1);
         }
     }
 
     private static long wholePasses(List<String> statements) {
+        return count(statements, "reason_ is null order by");
+    }
+
+    private static long count(List<String> statements, String part) {
         return List.copyOf(statements).stream()
-                .filter(sql -> sql.contains("reason_ is null order by"))
+                .filter(sql -> sql.contains(part))
                 .count();
     }
 }
