@@ -3,6 +3,7 @@ package io.github.flowablepubsub.engine;
 import com.google.common.collect.Comparators;
 import io.github.flowablepubsub.channel.ChannelConfigReader;
 import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.delivery.correlation.TimerExecutors;
 import io.github.flowablepubsub.delivery.relay.Relay;
 import io.github.flowablepubsub.engine.timers.TimerHolds;
 import io.github.flowablepubsub.operations.CheckStatus.Kind;
@@ -90,6 +91,11 @@ final class BackgroundTasks {
         every(pauses, "read the paused channels", node.paused::refresh);
         every(sweep, "compare parked messages with their dead-letter jobs", () -> node.jobs.compare(node.transactions));
         every(TimerHolds.SEARCH_INTERVAL, "search for held timers", node.timerHolds::checkSoon);
+        every(TimerExecutors.INTERVAL, "announce the async executor", () -> {
+            if (!node.channels.all().isEmpty()) {
+                node.timerExecutors.announce(node.transactions);
+            }
+        });
         every(fullSweep, "read the deployed channels", channels::refresh);
         every(fullSweep, "read the channels of other tenants' schemas", channels::reportOtherSchemas);
         every(fullSweep, "summarize the log", node.delivery.reporter()::summarize);

@@ -90,6 +90,43 @@ public interface TimerMapper {
         }
     }
 
+    /**
+     * A timer that is neither dead-lettered nor suspended.
+     *
+     * @param scope the parent of its execution; null for a case
+     * @param created also when its last hold ended
+     */
+    record PendingTimer(
+            String token,
+            String handler,
+            @Nullable String scope,
+            Instant due,
+            @Nullable Instant created,
+            Boolean held) {
+
+        public DueTimer event() {
+            return new DueTimer(token, CASE_TIMER.equals(handler), due);
+        }
+    }
+
+    /**
+     * Returns the timers that were due before a time, oldest first. At least one id is required.
+     *
+     * @param roots root process instances, with all processes that they call
+     */
+    List<PendingTimer> dueBefore(
+            Collection<String> instances, Collection<String> roots, Collection<String> cases, Instant before);
+
+    /** When a node last recorded that it runs an executor, and the database's time, both in microseconds. */
+    record Announcement(String at, Integer node, Long now) {}
+
+    @Nullable
+    Announcement announcement(String property);
+
+    int announce(String property, int node);
+
+    int announceFirst(String property, int node);
+
     /** Returns the held timers of these instances, or with null those of all instances, oldest first. */
     List<Timer> held(@Nullable Collection<String> instances);
 

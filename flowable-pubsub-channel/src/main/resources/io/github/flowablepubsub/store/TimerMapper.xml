@@ -78,6 +78,58 @@
         where ID_ in <foreach collection="rows" item="v" open="(" separator="," close=")">#{v}</foreach>
     </select>
 
+    <sql id="pendingTimer">
+        union all select coalesce(j.EXECUTION_ID_, j.SUB_SCOPE_ID_) TOKEN_, j.HANDLER_TYPE_,
+            (select x.PARENT_ID_ from ${prefix}ACT_RU_EXECUTION x where x.ID_ = j.EXECUTION_ID_) SCOPE_,
+            j.DUEDATE_, j.CREATE_TIME_, case when j.LOCK_OWNER_ = <include refid="owner"/> then 1 else 0 end HELD_
+    </sql>
+
+    <!-- The "case" keeps the planner from using the index on the due date. -->
+    <sql id="wasDue">
+        case when j.HANDLER_TYPE_ in ('trigger-timer', 'cmmn-trigger-timer') and j.DUEDATE_ &lt; #{before} then 1 else 0 end = 1
+    </sql>
+
+    <sql id="dueIn">
+        <foreach collection="instances" item="v">
+            <include refid="pendingTimer"/> from ${prefix}${table} j where j.PROCESS_INSTANCE_ID_ = #{v} and <include refid="wasDue"/>
+        </foreach>
+        <foreach collection="roots" item="v">
+            <include refid="pendingTimer"/> from ${prefix}ACT_RU_EXECUTION e
+            <include refid="pubsub.lookUp">
+                <property name="row" value="j"/><property name="on" value="j.EXECUTION_ID_ = e.ID_"/>
+            </include>
+            where e.ROOT_PROC_INST_ID_ = #{v} and <include refid="wasDue"/>
+        </foreach>
+        <foreach collection="cases" item="v">
+            <include refid="pendingTimer"/> from ${prefix}${table} j
+            where j.SCOPE_ID_ = #{v} and j.SCOPE_TYPE_ = 'cmmn' and <include refid="wasDue"/>
+        </foreach>
+    </sql>
+
+    <!-- One statement, so that a timer which moves from one table to the other is seen. -->
+    <select id="dueBefore" resultType="io.github.flowablepubsub.store.TimerMapper$PendingTimer" flushCache="true">
+        <trim prefixOverrides="union all">
+            <include refid="dueIn"><property name="table" value="ACT_RU_TIMER_JOB"/></include>
+            <include refid="dueIn"><property name="table" value="ACT_RU_JOB"/></include>
+        </trim>
+        order by 4, 1
+    </select>
+
+    <select id="announcement" resultType="io.github.flowablepubsub.store.TimerMapper$Announcement" flushCache="true">
+        <include refid="pubsub.select"/> VALUE_, REV_, <include refid="pubsub.clock"/> NOW_
+        from ${prefix}ACT_GE_PROPERTY where NAME_ = #{property}
+    </select>
+
+    <update id="announce">
+        <include refid="pubsub.update"/> ${prefix}ACT_GE_PROPERTY
+        set VALUE_ = concat(<include refid="pubsub.clock"/>, ''), REV_ = #{node} where NAME_ = #{property}
+    </update>
+
+    <insert id="announceFirst">
+        <include refid="pubsub.insert"/> into ${prefix}ACT_GE_PROPERTY (NAME_, VALUE_, REV_)
+        values (#{property}, concat(<include refid="pubsub.clock"/>, ''), #{node})
+    </insert>
+
     <sql id="instances"><foreach collection="instances" item="v" open="(" separator="," close=")">#{v}</foreach></sql>
 
     <select id="held" resultType="io.github.flowablepubsub.store.TimerMapper$Timer" flushCache="true">

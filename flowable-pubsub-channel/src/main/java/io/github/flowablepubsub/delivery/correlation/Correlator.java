@@ -57,14 +57,16 @@ public class Correlator {
             Tracing tracing,
             Ignored ignored,
             OlderMessages olderMessages,
-            CatchingUp catchingUp) {
+            CatchingUp catchingUp,
+            EarlierTimers timers) {
         this.receivers = new Receivers(engine);
         this.appConsumers = new AppConsumers(eventRegistry);
         this.checks = new TriggerChecks(
                 channels,
                 receivers,
                 new ModelMismatches(receivers, definitions, ignored),
-                new InstanceOrder(receivers, channels, olderMessages, catchingUp));
+                new InstanceOrder(receivers, channels, olderMessages, catchingUp),
+                timers);
         ReceiverSearch search = new ReceiverSearch(receivers, definitions, appConsumers, checks);
         this.bySubscriptions = new SubscriptionCorrelation(search);
         this.byLookup = new LookupCorrelation(new DelegateExpressions(eventRegistry), definitions, receivers, checks);

@@ -10,7 +10,6 @@ import io.github.flowablepubsub.channel.pipeline.ReadResult;
 import io.github.flowablepubsub.delivery.correlation.Correlation.Trigger;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Detail;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
-import io.github.flowablepubsub.delivery.correlation.ReceiverSearch.Found;
 import io.github.flowablepubsub.guard.LookupCalls;
 import io.github.flowablepubsub.guard.LookupMistakeException;
 import io.github.flowablepubsub.guard.PendingContinuations;
@@ -181,8 +180,7 @@ final class LookupCorrelation implements Correlation {
     }
 
     private Outcome deliver(PendingMessage message, Answer answer, InstanceLocks locks, Runnable beforeAction) {
-        Outcome objection =
-                checks.beforeTrigger(message.parsed().channel(), Found.NONE, message.row(), message.enteredFor(), null);
+        Outcome objection = checks.beforeLookupAction(message, instances(answer.deliveries()));
         if (objection != null) {
             return objection;
         }

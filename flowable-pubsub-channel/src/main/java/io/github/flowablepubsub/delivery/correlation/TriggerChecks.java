@@ -55,6 +55,7 @@ public final class TriggerChecks {
      * @param entered the wait for which an operator entered the message, if any
      * @param reopened null unless the stage is {@code REOPENED}
      * @param turn null if the row is
+     * @param lookedUp the process instances that a look-up has found
      */
     record Subject(
             RegisteredChannel channel,
@@ -62,14 +63,31 @@ public final class TriggerChecks {
             @Nullable InboxRow row,
             @Nullable EnteredFor entered,
             @Nullable InboxMessage reopened,
-            @Nullable Turn turn) {}
+            @Nullable Turn turn,
+            List<String> lookedUp) {
 
-    /** The rule must run no SQL for an ordinary message, which finds its instance's only wait. */
+        Subject(
+                RegisteredChannel channel,
+                Found found,
+                @Nullable InboxRow row,
+                @Nullable EnteredFor entered,
+                @Nullable InboxMessage reopened,
+                @Nullable Turn turn) {
+            this(channel, found, row, entered, reopened, turn, List.of());
+        }
+    }
+
+    /** The rule must run no SQL for an ordinary message, which finds its instance's only wait, without a deadline. */
     private record Check(Stage stage, Function<Subject, @Nullable Undelivered> rule, List<Action> overruledBy) {}
 
     private final List<Check> checks;
 
-    TriggerChecks(ChannelRegistry channels, Receivers receivers, ModelMismatches model, InstanceOrder order) {
+    TriggerChecks(
+            ChannelRegistry channels,
+            Receivers receivers,
+            ModelMismatches model,
+            InstanceOrder order,
+            EarlierTimers timers) {
         checks = List.of(
                 // Both actions overrule it, but only for a message that it has parked. CopyRule knows that.
                 new Check(Stage.REOPENED, subject -> copy(subject, channels), List.of()),
@@ -80,7 +98,8 @@ public final class TriggerChecks {
                 new Check(Stage.TRIGGER, each(model::missingCorrelation), List.of(Action.DELIVER)),
                 new Check(Stage.TRIGGER, each(model::unknownField), List.of()),
                 // Last, because a message that is parked needs no turn. A retried message keeps its place in time.
-                new Check(Stage.TRIGGER, order::check, List.of(Action.DELIVER)));
+                new Check(Stage.TRIGGER, order::check, List.of(Action.DELIVER)),
+                new Check(Stage.TRIGGER, subject -> timers.check(subject, receivers), List.of(Action.DELIVER)));
     }
 
     /** A retry has opened the row, and an operator's delivery finds it parked. */
@@ -102,9 +121,20 @@ public final class TriggerChecks {
             @Nullable InboxRow row,
             @Nullable EnteredFor entered,
             @Nullable Turn turn) {
-        Action action = row != null && row.isNewOrReopened() && row.hasError() ? Action.RETRY : Action.NONE;
-        Undelivered objection = run(Stage.TRIGGER, action, new Subject(channel, found, row, entered, null, turn));
+        Undelivered objection =
+                run(Stage.TRIGGER, actionOf(row), new Subject(channel, found, row, entered, null, turn));
         return objection == null ? found.rejection() : objection;
+    }
+
+    @Nullable
+    Undelivered beforeLookupAction(PendingMessage message, List<String> instances) {
+        Subject subject = new Subject(
+                message.parsed().channel(), Found.NONE, message.row(), message.enteredFor(), null, null, instances);
+        return run(Stage.TRIGGER, actionOf(message.row()), subject);
+    }
+
+    private static Action actionOf(@Nullable InboxRow row) {
+        return row != null && row.isNewOrReopened() && row.hasError() ? Action.RETRY : Action.NONE;
     }
 
     @Nullable

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.correlation.OlderMessages;
+import io.github.flowablepubsub.delivery.correlation.ServedWaits;
 import io.github.flowablepubsub.model.timers.Deadline;
 import io.github.flowablepubsub.model.timers.InterruptedWaits;
 import io.github.flowablepubsub.model.timers.WantedWaits;

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.engine.timers;
 
+import io.github.flowablepubsub.delivery.correlation.ServedWaits;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.model.KeyGuesses;
 import io.github.flowablepubsub.model.definitions.LatestDefinitions;

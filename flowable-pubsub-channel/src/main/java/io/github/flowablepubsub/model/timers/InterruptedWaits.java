@@ -98,13 +98,16 @@ public final class InterruptedWaits {
         return !ended.atGateway() || (beside && ended.activities().contains(wait));
     }
 
-    /** Returns false if the models prove that no timer ends this wait. Loads only the root process instance. */
-    public static boolean mayEnd(ExecutionEntity wait) {
+    /**
+     * Returns false if the models prove that no timer ends a token at these activities, in the execution's process
+     * instance. Loads only the root process instance.
+     */
+    public static boolean mayEnd(ExecutionEntity wait, List<String> activities) {
         Process own = StoredProcesses.process(wait.getProcessDefinitionId()).orElse(null);
         if (own == null) {
             return false;
         } else if (ProcessTimers.of(own).byTimer().values().stream()
-                .anyMatch(ended -> ended.activities().contains(wait.getActivityId()))) {
+                .anyMatch(ended -> activities.stream().anyMatch(ended.activities()::contains))) {
             return true;
         } else if (wait.getProcessInstanceId().equals(wait.getRootProcessInstanceId())) {
             return false;
@@ -120,15 +123,6 @@ public final class InterruptedWaits {
     /** Returns false if the model proves that no timer ends this event listener of a case. */
     public static boolean mayEndInCase(String planItemInstance) {
         return CaseTimers.mayEnd(planItemInstance);
-    }
-
-    /** Returns false if the models prove that no timer ends a token of this instance at one of these activities. */
-    public static boolean mayEndAny(ExecutionEntity instance, List<String> activities) {
-        return !instance.getId().equals(instance.getRootProcessInstanceId())
-                || timersOf(instance.getProcessDefinitionId()).stream()
-                        .flatMap(timers -> timers.byTimer().values().stream())
-                        .anyMatch(ended ->
-                                ended.callsProcess() || activities.stream().anyMatch(ended.activities()::contains));
     }
 
     /** Returns whether a case no longer awaits this timer. Flowable then leaves an executable job behind. */

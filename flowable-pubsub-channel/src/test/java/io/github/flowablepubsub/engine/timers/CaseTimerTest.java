@@ -124,6 +124,26 @@ class CaseTimerTest {
         assertThat(tasks(held.get(1))).containsExactly("paid");
     }
 
+    @Test
+    void aLatePaymentYieldsToTheTimerThatEndsItsListener() {
+        String late = lab.startCase("stage", "late");
+        String reminded = lab.startCase("reminder", "reminded");
+        // As if a busy executor had locked the timers.
+        String ofBoth = " where SCOPE_ID_ in ('" + late + "', '" + reminded + "')";
+        lab.database.update("update ACT_RU_TIMER_JOB set LOCK_OWNER_ = 'busy', DUEDATE_ = '"
+                + new Timestamp(System.currentTimeMillis() - 1) + "'" + ofBoth);
+
+        String payment = "MESSAGE_ID_ = '" + pay("late") + "'";
+        pay("reminded");
+
+        assertThat(outcome(reminded)).containsExactly("paid");
+        eventually(
+                "an attempt",
+                () -> !lab.inbox.rows(payment + " and ATTEMPTS_ > 0").isEmpty());
+        lab.database.update("update ACT_RU_TIMER_JOB set LOCK_OWNER_ = null" + ofBoth);
+        assertThat(outcome(late)).containsExactly("cancelled");
+    }
+
     private List<HeldTimer> holds(String instance) {
         return lab.node.pubsub.inbox().search(instance).heldTimers();
     }

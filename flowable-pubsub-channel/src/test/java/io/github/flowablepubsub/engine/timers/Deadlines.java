@@ -68,6 +68,24 @@ final class Deadlines {
         awaitConsumer(name, ConsumerStatus.State.RUNNING);
     }
 
+    /** Deploys a channel with the bean {@code lookup}, and a process that waits for it at {@code awaitTransfer}. */
+    void deployLookup(String name, String policy) {
+        lab.server.createTopic(name);
+        lab.server.createSubscription(name + "-sub", name);
+        String lookup =
+                ", \"receiverDelegateExpression\": \"${lookup}\", \"awaitedAt\": {\"" + name + "\": \"awaitTransfer\"}";
+        lab.node.redeployEvents(Map.of(
+                name + ".event",
+                Models.event(name),
+                name + ".channel",
+                Models.channel(name, name + "-sub", policy, "{\"fixedValue\": \"" + name + "\"}", lookup)));
+        lab.node.deployProcess(Models.definitions(
+                name,
+                Models.chainOf("<receiveTask id=\"awaitTransfer\"/>", Models.userTask("paid"))
+                        + boundary("awaitTransfer", true)));
+        awaitConsumer(name, ConsumerStatus.State.RUNNING);
+    }
+
     void awaitConsumer(String channel, ConsumerStatus.State state) {
         eventually("the consumer to be " + state, () -> lab.node.pubsub.consumers().stream()
                 .anyMatch(consumer -> consumer.channel().key().equals(channel) && consumer.state() == state));
@@ -88,7 +106,21 @@ final class Deadlines {
     /** Pays after the due date that {@link #pass} has set. */
     String payLate(String topic, String order) {
         Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(4));
-        return pay(topic, order);
+        return lab.publish(topic, Models.completion(order, 2));
+    }
+
+    /** Waits until the message yields, and fails at once if it is delivered instead. */
+    String awaitYielding(String message) {
+        String row = "MESSAGE_ID_ = '" + message + "'";
+        eventually("the message to yield", () -> !lab.inbox
+                .rows(row + " and (REASON_ = 'YIELDING' or STATE_ = 'DONE')")
+                .isEmpty());
+        assertThat(lab.inbox.rows(row).get(0).error()).contains("Timer deadline");
+        return message;
+    }
+
+    void park(long row) {
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'PARKED', REASON_ = 'PROCESS_FAILED' where ID_ = " + row);
     }
 
     void retry(long row) {

@@ -107,6 +107,51 @@ class TimerCostTest {
         }
     }
 
+    @Test
+    void aMessageCostsOneStatementOnlyIfATimerMayEndItsWait() {
+        String call = "<callActivity id=\"wait\" calledElement=\"child\" flowable:inheritVariables=\"true\"/>";
+        lab.node.deployProcess(Models.chain("child", receive("payment")));
+        String afterwards = Models.chainOf(receive("payment"), PAID) + boundary("paid", true);
+
+        assertThat(timerStatements("plain", Models.chainOf(receive("payment"), PAID)))
+                .isZero();
+        assertThat(timerStatements("reminded", Models.chainOf(receive("payment"), PAID) + boundary("wait", false)))
+                .isZero();
+        assertThat(timerStatements("afterwards", afterwards)).isZero();
+        assertThat(timerStatements("calling", Models.chainOf(call, PAID))).isZero();
+        assertThat(timerStatements("limited", withDeadline(receive("payment"), PAID)))
+                .isOne();
+        assertThat(timerStatements("limitedCall", withDeadline(call, PAID))).isOne();
+    }
+
+    /** Counts the plugin's statements on timers and executors while a payment is delivered. */
+    private long timerStatements(String key, String model) {
+        lab.node.deployProcess(Models.definitions(key, model));
+        lab.startOrder(key, key);
+        List<String> statements = new CopyOnWriteArrayList<>();
+        StatementHook hook = addHook(lab.node.engine);
+        hook.begin(
+                StatementHook.Fault.HANGS,
+                sql -> Thread.currentThread().getName().startsWith("pubsub-relay") && !statements.add(sql));
+        lab.inbox.messageInState(orders.pay("payment", key), "DONE");
+        hook.end();
+        assertThat(statements).isNotEmpty();
+        return statements.stream()
+                .filter(sql -> sql.contains("trigger-timer")
+                        || sql.contains("SUPER_EXEC_) PARENT_")
+                        || sql.contains("ACT_GE_PROPERTY"))
+                .count();
+    }
+
+    private static StatementHook addHook(ProcessEngine engine) {
+        StatementHook hook = new StatementHook();
+        engine.getProcessEngineConfiguration()
+                .getSqlSessionFactory()
+                .getConfiguration()
+                .addInterceptor(hook);
+        return hook;
+    }
+
     private static List<String> statementsOfJob(ProcessEngine engine, String key, String model) {
         engine.getRepositoryService()
                 .createDeployment()
@@ -124,11 +169,7 @@ class TimerCostTest {
         Job job = jobs.createJobQuery().processInstanceId(instance).singleResult();
         Thread own = Thread.currentThread();
         List<String> statements = new CopyOnWriteArrayList<>();
-        StatementHook hook = new StatementHook();
-        engine.getProcessEngineConfiguration()
-                .getSqlSessionFactory()
-                .getConfiguration()
-                .addInterceptor(hook);
+        StatementHook hook = addHook(engine);
         hook.begin(StatementHook.Fault.HANGS, sql -> Thread.currentThread().equals(own) && !statements.add(sql));
         new ManualJobs(engine).run(job);
         hook.end();

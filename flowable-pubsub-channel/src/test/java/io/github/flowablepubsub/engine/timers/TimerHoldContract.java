@@ -9,6 +9,7 @@ import static io.github.flowablepubsub.inbox.ChannelPause.Scope.CONSUMPTION;
 import static io.github.flowablepubsub.inbox.ChannelPause.Scope.DELIVERY;
 import static io.github.flowablepubsub.lab.Lab.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
@@ -20,6 +21,8 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.operations.HeldTimer;
 import io.github.flowablepubsub.operations.HeldTimer.Cause;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.TimerMapper.Announcement;
 import io.github.flowablepubsub.subscriber.ConsumerStatus.State;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
@@ -31,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import org.flowable.common.engine.impl.runtime.Clock;
@@ -435,7 +439,7 @@ abstract class TimerHoldContract {
         long row = lab.inbox
                 .messageInState(orders.pay("earlier", "parked"), "OPEN")
                 .id();
-        lab.inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'PARKED', REASON_ = 'PROCESS_FAILED' where ID_ = " + row);
+        orders.park(row);
         assertThat(lab.inbox.sql("update FLW_PUBSUB_INBOX set MATCH_KEY_ = null where CHANNEL_KEY_ = 'earlier'"))
                 .isEqualTo(2);
 
@@ -452,7 +456,7 @@ abstract class TimerHoldContract {
 
     @Test
     void aLookUpsMessageHoldsTheTimerWhereItIsAwaited() {
-        deployLookup("lookedUp", "{}");
+        orders.deployLookup("lookedUp", "{}");
         orders.pause("lookedUp", DELIVERY);
         String byVariable = lab.startOrder("lookedUp", "byVariable");
         String unpaid = lab.startOrder("lookedUp", "unpaidAtLookUp");
@@ -471,7 +475,7 @@ abstract class TimerHoldContract {
 
     @Test
     void anEarlyMessageOfALookUpHoldsItsTimerUntilItWasOfferedAgain() {
-        deployLookup("polled", "{\"retry\": {\"initialDelay\": \"PT1H\", \"maxDelay\": \"PT1H\"}}");
+        orders.deployLookup("polled", "{\"retry\": {\"initialDelay\": \"PT1H\", \"maxDelay\": \"PT1H\"}}");
         declined.add("declined");
         String early = lab.inbox
                 .messageInState(orders.pay("polled", "early"), "WAITING")
@@ -495,19 +499,67 @@ abstract class TimerHoldContract {
         assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
     }
 
-    private void deployLookup(String name, String policy) {
-        lab.server.createTopic(name);
-        lab.server.createSubscription(name + "-sub", name);
-        String lookup =
-                ", \"receiverDelegateExpression\": \"${lookup}\", \"awaitedAt\": {\"" + name + "\": \"awaitTransfer\"}";
-        lab.node.redeployEvents(Map.of(
-                name + ".event",
-                Models.event(name),
-                name + ".channel",
-                Models.channel(name, name + "-sub", policy, "{\"fixedValue\": \"" + name + "\"}", lookup)));
+    @Test
+    void aLatePaymentYieldsToATimerThatAPauseHolds() {
+        orders.deployChannel("withdrawal", "{}", event -> event);
         lab.node.deployProcess(Models.definitions(
-                name, Models.chainOf("<receiveTask id=\"awaitTransfer\"/>", PAID) + boundary("awaitTransfer", true)));
-        orders.awaitConsumer(name, State.RUNNING);
+                "withdrawable",
+                withDeadline(receive("payment"), PAID) + "<boundaryEvent id=\"withdrawn\" attachedToRef=\"wait\">"
+                        + Models.eventOf("withdrawal") + "</boundaryEvent>"));
+        String timely = lab.startOrder("withdrawable", "justInTime");
+        String late = lab.startOrder("withdrawable", "justTooLate");
+        orders.pause("withdrawal", CONSUMPTION);
+        orders.pause("payment", DELIVERY);
+        lab.inbox.messageInState(orders.pay("payment", "justInTime"), "OPEN");
+        orders.pass(timely, late);
+        orders.awaitHeld(timely, Cause.PAUSE);
+        orders.awaitHeld(late, Cause.PAUSE);
+        orders.resume("payment");
+
+        String payment = orders.awaitYielding(orders.payLate("payment", "justTooLate"));
+
+        assertThat(orders.outcome(timely)).containsExactly("paid");
+        orders.resume("withdrawal");
+        assertThat(orders.outcome(late)).containsExactly("cancelled");
+        assertThat(lab.inbox.messageInState(payment, "WAITING").reason()).isEqualTo("NO_MATCH");
+    }
+
+    @Test
+    void aNodeRecordsThatItRunsAnExecutor() {
+        Callable<Announcement> read = () ->
+                jobs.executeCommand(command -> InboxSession.of(command).timers().announcement("pubsub.timers.process"));
+        await().atMost(Duration.ofMinutes(1)).until(read, Objects::nonNull);
+        lab.database.update("update ACT_GE_PROPERTY set VALUE_ = '0' where NAME_ = 'pubsub.timers.process'");
+
+        Announcement renewed = await().atMost(Duration.ofMinutes(1))
+                .until(read, last -> !last.at().equals("0"));
+
+        assertThat(renewed.now() - Long.parseLong(renewed.at())).isBetween(0L, 60_000_000L);
+    }
+
+    @Test
+    void theMessageThatHoldsATimerPassesALateOneOfItsLane() {
+        orders.deployChannel("lane", "{}", event -> event);
+        lab.node.deployProcess(Models.chain("inLane", receive("lane")));
+        lab.node.deployProcess(Models.definitions(
+                "lane",
+                withDeadline(
+                        "<callActivity id=\"wait\" calledElement=\"inLane\" flowable:inheritVariables=\"true\"/>",
+                        PAID)));
+        String instance = lab.startOrder("lane", "4711");
+        orders.pause("lane", DELIVERY);
+        InboxTable.Row timely = lab.inbox.messageInState(orders.pay("lane", "4711"), "OPEN");
+        orders.park(timely.id());
+        orders.resume("lane");
+        orders.pass(instance);
+        orders.awaitHeld(instance, Cause.PARKED);
+        String late = orders.awaitYielding(orders.payLate("lane", "4711"));
+
+        orders.retry(timely.id());
+
+        lab.inbox.messageInState(timely.messageId(), "DONE");
+        assertThat(orders.outcome(instance)).containsExactly("paid");
+        lab.inbox.messageInState(late, "WAITING");
     }
 
     @Test

@@ -1,5 +1,6 @@
-package io.github.flowablepubsub.engine.timers;
+package io.github.flowablepubsub.delivery.correlation;
 
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.model.ChannelCoverage;
 import io.github.flowablepubsub.model.definitions.StoredProcesses;
@@ -11,10 +12,11 @@ import java.util.function.Predicate;
 import org.flowable.engine.repository.ProcessDefinition;
 
 /** A channel, and the waits for which it may bring messages. A look-up serves those that its {@code awaitedAt} lists. */
-record ServedWaits(RegisteredChannel channel, List<Token> waits) {
+@Internal
+public record ServedWaits(RegisteredChannel channel, List<Token> waits) {
 
     /** Selects in a model what these channels may serve. */
-    static WantedWaits wantedBy(Collection<RegisteredChannel> channels) {
+    public static WantedWaits wantedBy(Collection<RegisteredChannel> channels) {
         return new WantedWaits(
                 event -> channels.stream().anyMatch(channel -> channel.config().mayBring(event)),
                 process -> channels.stream()
@@ -23,7 +25,7 @@ record ServedWaits(RegisteredChannel channel, List<Token> waits) {
     }
 
     /** Leaves out the channels that serve none of the waits. */
-    static List<ServedWaits> of(Collection<RegisteredChannel> channels, List<Token> waits) {
+    public static List<ServedWaits> of(Collection<RegisteredChannel> channels, List<Token> waits) {
         return channels.stream()
                 .map(channel -> new ServedWaits(
                         channel, waits.stream().filter(servedBy(channel)).toList()))
@@ -31,7 +33,7 @@ record ServedWaits(RegisteredChannel channel, List<Token> waits) {
                 .toList();
     }
 
-    boolean byLookup() {
+    public boolean byLookup() {
         return channel.config().hasLookup();
     }
 
