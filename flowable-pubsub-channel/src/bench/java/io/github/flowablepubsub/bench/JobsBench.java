@@ -49,7 +49,7 @@ final class JobsBench {
                 "interrupting boundary timers",
                 "<userTask id='first'/><boundaryEvent id='late' attachedToRef='first'>" + TIMER + "</boundaryEvent>",
                 "late"),
-        /** The plugin must query whether this wait is one for its messages. */
+        /** The plugin must find out whether this wait is one for its messages. */
         BESIDE_MESSAGE(
                 "the same, at a wait for another message",
                 "<receiveTask id='first'/><boundaryEvent id='late' attachedToRef='first'>" + TIMER + "</boundaryEvent>"
