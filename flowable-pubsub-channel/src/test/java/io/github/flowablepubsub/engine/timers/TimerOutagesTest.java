@@ -154,6 +154,26 @@ class TimerOutagesTest {
         assertOnlyTheUnpaidOrderIsCancelled();
     }
 
+    @Test
+    void lateMessagesThatFillTheBacklogDoNotHoldTheirOwnTimersForGood() {
+        subscribe(SubscriptionOptions.DEFAULT);
+        deploy(lab.node, "payment", ", \"consumer\": {\"pauseAtBacklog\": 1}");
+        orders.pause("payment", DELIVERY);
+        Member node = join(Role.BOTH);
+        orders.pay("payment", "paid");
+        orders.pay("payment", "unpaid");
+        awaitPause(node);
+        orders.pass(paid, unpaid);
+        eventually("both timers to be held", () -> lab.database.count("ACT_RU_JOB", HELD) == 2);
+        // As after an outage, the payments are later than the deadlines, which are later than the watermark.
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set PUBLISHED_AT_ = now() + interval '1 second'");
+
+        orders.resume("payment");
+
+        assertThat(orders.outcome(paid)).containsExactly("cancelled");
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+    }
+
     /** The deadlines pass before the node can notice the outage, and their grace ends after that. */
     @Test
     void timersWaitWhilePubSubIsUnreachable() {
