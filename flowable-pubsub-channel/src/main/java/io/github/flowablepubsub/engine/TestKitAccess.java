@@ -12,6 +12,7 @@ import io.github.flowablepubsub.store.Triggered;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,13 @@ public final class TestKitAccess {
 
     public void startWorkers() {
         node.drivenByTestKit = false;
+        node.timerExecutors.replaceWith(null);
         node.relay.start();
+    }
+
+    /** Until {@link #startWorkers}, lets a message yield only to the timers whose execution id passes this test. */
+    public void firesTimers(Predicate<String> executions) {
+        node.timerExecutors.replaceWith(executions);
     }
 
     /** Makes one delivery attempt for the oldest open message of a lane, on the caller's thread. */

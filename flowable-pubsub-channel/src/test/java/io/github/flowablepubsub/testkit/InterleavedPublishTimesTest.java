@@ -121,6 +121,27 @@ class InterleavedPublishTimesTest {
     }
 
     @Test
+    void aLaterPaymentYieldsToItsTimer_soTheTwoNeverRace() {
+        payment(DEADLINE).replay("a1 deadline<<m1").check(run -> assertThat(calls)
+                .isEmpty());
+
+        assertThat(stories(payment(DEADLINE).runs(20)))
+                .anyMatch(story -> story.contains("Timer deadline is due, but is held"))
+                .anyMatch(story -> story.contains("yields to a timer that was due before it was published"))
+                .noneMatch(story -> story.contains("rolled back"));
+    }
+
+    @Test
+    void aBufferedPaymentYieldsToADeadlineThatHadPassedWhenItWasPublished() {
+        String passed = "<boundaryEvent id='deadline' attachedToRef='wait'><timerEventDefinition>"
+                + "<timeDate>2020-01-01T00:00:00Z</timeDate></timerEventDefinition></boundaryEvent>";
+
+        payment(passed).replay("m1 a1").check(run -> assertThat(run.messages())
+                .extracting(Interleavings.Message::state)
+                .containsExactly("WAITING"));
+    }
+
+    @Test
     void aReminderStillRacesAPayment() {
         String reminder = DEADLINE.replace("attachedToRef", "cancelActivity='false' attachedToRef")
                 + step("remind")

@@ -56,7 +56,7 @@ public final class EarlierTimers {
                             .orElse(null);
             if (deadline != null
                     && deadline.waits().stream().anyMatch(waits::contains)
-                    && executors.anyRuns(session, timer.event().ofCase())) {
+                    && executors.willFire(session, timer.event())) {
                 return Outcome.yielding(
                         "Timer " + Texts.printable(deadline.activity()) + " of its instance was due at " + timer.due()
                                 + ", before the message was published, and fires first",

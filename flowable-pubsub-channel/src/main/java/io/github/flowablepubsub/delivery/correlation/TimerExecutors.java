@@ -8,6 +8,7 @@ import io.github.flowablepubsub.store.TimerMapper;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
@@ -35,6 +36,7 @@ public final class TimerExecutors {
 
     private final Kind processes;
     private final Kind cases;
+    private volatile @Nullable Predicate<String> testKit;
 
     public TimerExecutors(ProcessEngineConfigurationImpl engine) {
         this.processes = new Kind("pubsub.timers.process", () -> engine);
@@ -47,8 +49,22 @@ public final class TimerExecutors {
         cases.announce(transactions);
     }
 
+    /**
+     * Lets the test kit stand in for the executors, which it has stopped.
+     *
+     * @param fires tests whether the kit will fire the timer of this execution; null when the kit has ended
+     */
+    public void replaceWith(@Nullable Predicate<String> fires) {
+        testKit = fires;
+    }
+
+    boolean willFire(InboxSession session, TimerMapper.DueTimer timer) {
+        Predicate<String> fires = testKit;
+        return fires == null ? anyRuns(session, timer.ofCase()) : fires.test(timer.token());
+    }
+
     /** Costs a statement only on a node that runs none itself. */
-    boolean anyRuns(InboxSession session, boolean ofCases) {
+    private boolean anyRuns(InboxSession session, boolean ofCases) {
         Kind kind = ofCases ? cases : processes;
         AsyncExecutor own = kind.executor();
         if (own != null && own.isActive()) {

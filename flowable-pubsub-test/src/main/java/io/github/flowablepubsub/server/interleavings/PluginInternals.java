@@ -5,6 +5,7 @@ import io.github.flowablepubsub.server.helpers.PluginObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.flowable.engine.ProcessEngine;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,11 @@ final class PluginInternals {
 
     void startWorkers() {
         access.call("startWorkers");
+    }
+
+    /** Tells the plugin which due timers will fire, by their execution id. A message yields to no others. */
+    void firesTimers(Predicate<String> executions) {
+        access.call("firesTimers", executions);
     }
 
     /** Makes one delivery attempt for the oldest open message of the row's lane. */

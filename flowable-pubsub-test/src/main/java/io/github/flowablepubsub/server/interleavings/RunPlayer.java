@@ -62,6 +62,7 @@ final class RunPlayer {
     }
 
     RunResult play(MoveChooser chooser) {
+        stage.plugin.firesTimers(timers::firesBeforeTimePasses);
         scenario.setUps.forEach(Runnable::run);
         arrivals.collectSent();
         Optional<Problem> problem = takeSteps(chooser);

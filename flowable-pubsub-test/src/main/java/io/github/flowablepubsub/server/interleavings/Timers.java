@@ -73,7 +73,7 @@ final class Timers {
         }
         current = stage.engine.getManagementService().createTimerJobQuery().list().stream()
                 .filter(job -> job.getDuedate() != null && names.observer().isOfRun(job.getProcessInstanceId()))
-                .map(job -> known.computeIfAbsent(job.getId(), id -> new Timer(job, clock.timeOf(job))))
+                .map(this::timerOf)
                 .toList();
         List<Timer> allowed = current.stream().filter(this::mayFire).toList();
         Optional<Duration> next = earliest(allowed).map(Timer::time).filter(time -> mayMoveTo(time, others));
@@ -82,6 +82,22 @@ final class Timers {
                 .map(Timer::job)
                 .filter(job -> !stage.plugin.holdsTimer(job.getId()))
                 .toList();
+    }
+
+    private Timer timerOf(Job job) {
+        return known.computeIfAbsent(job.getId(), id -> new Timer(job, clock.timeOf(job)));
+    }
+
+    /**
+     * Returns whether the timer of this execution is firing, or is due and may fire. A delivery asks this, and may have
+     * to yield to a timer that the same step has created.
+     */
+    boolean firesBeforeTimePasses(String execution) {
+        return scenario.firesTimers()
+                && stage.engine.getManagementService().createTimerJobQuery().executionId(execution).list().stream()
+                        .filter(job -> job.getDuedate() != null)
+                        .map(this::timerOf)
+                        .allMatch(timer -> mayFire(timer) && timer.time().compareTo(clock.elapsed()) <= 0);
     }
 
     private static Optional<Timer> earliest(List<Timer> timers) {
