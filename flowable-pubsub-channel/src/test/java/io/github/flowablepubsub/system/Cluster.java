@@ -122,6 +122,11 @@ final class Cluster implements AutoCloseable {
         return List.copyOf(pools);
     }
 
+    /** Returns the element ids of an instance's open user tasks. */
+    List<String> tasks(String instance) {
+        return database.strings("select TASK_DEF_KEY_ from ACT_RU_TASK where PROC_INST_ID_ = '" + instance + "'");
+    }
+
     void replaceEngine(int index) {
         node(index).close();
         pools.get(index).closeConnections();

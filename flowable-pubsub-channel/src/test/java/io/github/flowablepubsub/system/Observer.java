@@ -35,6 +35,7 @@ final class Observer {
 
     void observe() {
         Map<String, Row> rows = Row.readAll(cluster.database);
+        YieldInvariant.check(cluster.database).forEach(journal::report);
         Multiset<String> replays = Row.replays(rows);
         Instant now = Instant.now();
         for (ChannelFacts channel : journal.channels()) {

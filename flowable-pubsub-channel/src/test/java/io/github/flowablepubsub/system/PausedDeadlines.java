@@ -83,8 +83,8 @@ final class PausedDeadlines {
         cluster.node(dice.node()).pubsub.inbox().resume(channel, "operator", null);
 
         Cluster.await("each order to be paid or cancelled").until(() -> expected.keySet().stream()
-                .noneMatch(order -> tasks(order).isEmpty()));
-        expected.forEach((order, outcome) -> assertThat(tasks(order)).containsExactly(outcome));
+                .noneMatch(order -> cluster.tasks(order).isEmpty()));
+        expected.forEach((order, outcome) -> assertThat(cluster.tasks(order)).containsExactly(outcome));
         Cluster.await("every instance to be unlocked")
                 .until(() -> cluster.database.count("ACT_RU_EXECUTION", "LOCK_TIME_ is not null") == 0);
     }
@@ -95,11 +95,6 @@ final class PausedDeadlines {
                 .getRuntimeService()
                 .startProcessInstanceByKey("timedOrder", Map.of("auftragId", key))
                 .getId();
-    }
-
-    private List<String> tasks(String instance) {
-        return cluster.database.strings(
-                "select TASK_DEF_KEY_ from ACT_RU_TASK where PROC_INST_ID_ = '" + instance + "'");
     }
 
     private void awaitConsumers(ConsumerStatus.State state) {

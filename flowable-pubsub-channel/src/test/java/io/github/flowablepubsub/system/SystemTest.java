@@ -16,11 +16,11 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Runs randomly generated scenarios (see {@code History}) on two nodes. Then ends the simulated faults, and checks
- * {@link OutcomeInvariant}, {@link OrderInvariant}, {@link ProgressInvariant}, {@link IdleInvariant} and the
+ * {@link OutcomeInvariant}, {@link OrderInvariant}, {@link ProgressInvariant}, {@link IdleInvariant}, {@link YieldInvariant} and the
  * {@link Outbox}. A seed determines the steps but not the threads' timing, so reproducing a race may take several runs.
  * Every fifteenth seed also runs an {@link OrderStream}, as many a {@link TimeoutRace}, a {@link BranchRace}, a
  * {@link SignalRace}, a {@link CancellationRace}, {@link ReusedKeys}, {@link KilledNodes}, a {@link RenamedField}, an
- * {@link UnreadableOldVersion} and a {@link LateEventRace}, every fourth seed a scenario with plain BPMN messages
+ * {@link UnreadableOldVersion}, a {@link SlowChannel}, {@link OutageDeadlines} and a {@link LateEventRace}, every fourth seed a scenario with plain BPMN messages
  * ({@link MessageModel}), and every sixth seed one with a look-up ({@link LookupModel}).
  *
  * <ul>
@@ -86,6 +86,22 @@ class SystemTest {
                         new PausedDeadlines(own, seed, seed % 2 == 0 ? "afterStore" : "afterCorrelation").play();
                     }
                 }));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> onlyUnpaidOrdersAreCancelledWhenDeadlinesPassDuringADatabaseOutage() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 10)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed,
+                        () -> playRace(TimeoutRace::deployModels, nodes -> new OutageDeadlines(nodes, seed).play())));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> noCancellationOvertakesAPaymentOnASlowChannel() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 14)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed,
+                        () -> playRace(SlowChannel::deployModels, nodes -> new SlowChannel(nodes, seed).play())));
     }
 
     @TestFactory
