@@ -6,6 +6,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.channel.pipeline.MessageReader;
+import io.github.flowablepubsub.channel.pipeline.SchemaUnavailableException;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Incoming;
@@ -91,6 +92,8 @@ public final class MissingMatchKeys {
     private boolean fill(long row) {
         try {
             return transactions.call(session -> fill(session, row));
+        } catch (SchemaUnavailableException e) {
+            return false; // as after each start; the next search comes back to the row
         } catch (RuntimeException | LinkageError | OutOfMemoryError e) {
             // A row without a key would keep other messages waiting. If the database is away, this fails too.
             log.debug("Can't read the match keys of row {}", row, e);

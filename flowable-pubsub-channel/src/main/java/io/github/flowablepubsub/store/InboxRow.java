@@ -116,14 +116,16 @@ public record InboxRow(
         return recheck != null && recheck.searchesCopies();
     }
 
-    /** Returns the number of the current delivery attempt, starting at 1. */
+    /** Returns the number of the current delivery attempt, starting at 1. Yielding is no attempt. */
     public int attemptNumber() {
-        return attempts + 1;
+        boolean hasOnlyYielded =
+                reason == Reason.YIELDING && attempts == 1 && waitingSince == null && failedSince == null;
+        return hasOnlyYielded ? 1 : attempts + 1;
     }
 
     /**
      * Returns the value to store in {@code ATTEMPTS_} after the current delivery attempt: the number of consecutive
-     * failures if the attempt failed, and otherwise the previous value plus one. Yielding counts once.
+     * failures if the attempt failed, and otherwise the previous value plus one.
      */
     int attemptsAfter(RowChange change) {
         if (change.reason() == Reason.YIELDING) {

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param execution the waiting execution, or a case's plan item instance. Null if the row has no match key yet, so that
  *     it may be meant for any wait that its channel serves
  * @param suspended whether that execution is suspended
- * @param failing whether the process has failed on the message's last attempts
  */
 @Internal
 public record OlderMessage(
@@ -25,7 +24,6 @@ public record OlderMessage(
         @Nullable String eventKey,
         MessageState state,
         @Nullable String reason,
-        Boolean failing,
         Long bodyBytes) {
 
     /** The unfinished messages that a search tells apart. */

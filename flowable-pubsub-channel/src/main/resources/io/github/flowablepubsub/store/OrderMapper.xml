@@ -112,7 +112,6 @@
     <select id="older" resultType="io.github.flowablepubsub.store.OlderMessage" flushCache="true">
         <include refid="pubsub.select"/> f.EXECUTION_, case when f.SUSPENSION_STATE_ = 2 then 1 else 0 end SUSPENDED_, i.ID_,
             i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.ORDER_KEY_, i.EVENT_KEY_, i.STATE_, i.REASON_,
-            case when i.FAILED_SINCE_ is null then 0 else 1 end FAILING_,
             coalesce(octet_length(i.PAYLOAD_), octet_length(i.PAYLOAD_BYTES_), 0) BODY_BYTES_
         from (
             select w.EXECUTION_, w.SUSPENSION_STATE_, case n.N_

@@ -268,7 +268,7 @@ interface DedupContract {
                 .edit(
                         session,
                         Objects.requireNonNull(session.operators().message(row)),
-                        message(channel, "1", "4711", "corrected"),
+                        new KeyedMessage(message(channel, "1", "4711", "corrected"), List.of()),
                         new MessageStore.KeyPolicy(WINDOW, false, any -> false)));
 
         Deduplicated stored =

@@ -100,7 +100,9 @@ final class InstanceOrder {
     /** Another event that a receiving case may await. */
     private record CaseWait(EventSubscription receiver, String event) {
         boolean isServedBy(RegisteredChannel channel) {
-            return channel.coverage().servesWait(Strings.nullToEmpty(receiver.getTenantId()), event, null, () -> "");
+            return !channel.config().isBroadcast(event)
+                    && channel.coverage()
+                            .servesWait(Strings.nullToEmpty(receiver.getTenantId()), event, null, () -> "");
         }
     }
 
@@ -175,6 +177,7 @@ final class InstanceOrder {
                     .map(ProcessDefinition::getKey)
                     .orElse("");
             return wait.eventType() != null
+                    && !channel.config().isBroadcast(wait.eventType())
                     && !elements.contains(wait.definition() + "/" + wait.activity())
                     && channel.coverage().servesWait(wait.tenant(), wait.eventType(), wait.messageName(), process)
                     && isRival(wait.id());
@@ -200,17 +203,16 @@ final class InstanceOrder {
                 return open;
             }
             return !older.suspended()
-                    && !isFailingBroadcast(older)
+                    && !isBroadcast(older)
                     && (isRival(older.execution()) || isRivalInCase(older))
                     && (open || turn.hasReceiver(older));
         }
 
-        /** It may fail in any one instance, and must not hold up all the others. */
-        private boolean isFailingBroadcast(OlderMessage older) {
-            return older.failing()
-                    && channels.find(older.channel())
-                            .filter(channel -> channel.config().isBroadcast(older.eventKey()))
-                            .isPresent();
+        /** It may fail or hang in any one instance, which must not hold up all the others. */
+        private boolean isBroadcast(OlderMessage older) {
+            return channels.find(older.channel())
+                    .filter(channel -> channel.config().isBroadcast(older.eventKey()))
+                    .isPresent();
         }
 
         private boolean isRivalInCase(OlderMessage older) {

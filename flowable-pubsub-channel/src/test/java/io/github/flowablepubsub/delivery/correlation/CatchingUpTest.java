@@ -95,6 +95,6 @@ class CatchingUpTest {
 
         Row cancellation = lab.inbox.messageInState(orders.publish(orders.cancel, "1"), "DONE");
 
-        assertThat(cancellation.attempts()).isOne();
+        assertThat(cancellation.error()).as("why it has yielded").isNull();
     }
 }

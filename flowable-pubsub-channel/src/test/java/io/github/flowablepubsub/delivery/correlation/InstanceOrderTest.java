@@ -305,7 +305,7 @@ class InstanceOrderTest {
 
         orders.resume(pay);
 
-        lab.done(withdrawal);
+        assertThat(lab.done(withdrawal).attempts()).isOne();
         assertThat(steps(order)).containsExactly("inspected", "inspected");
     }
 
