@@ -6,6 +6,7 @@ import static io.github.flowablepubsub.lab.Lab.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.Models;
@@ -45,8 +46,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class TimerRacesContract {
 
-    /** Orders to pay, one each time that the executor is about to write its batch of timers. */
-    private final Queue<String> payDuringBatch = new ConcurrentLinkedQueue<>();
+    /** Payments that came in time. One is delivered each time that the executor is about to write its batch of timers. */
+    private final Queue<InboxTable.Row> payDuringBatch = new ConcurrentLinkedQueue<>();
 
     private final AtomicReference<Runnable> duringStep = new AtomicReference<>();
     private Lab lab;
@@ -82,11 +83,11 @@ abstract class TimerRacesContract {
 
     @Test
     void paymentsThatDefeatTheUnlockingOfABatchLeaveNoOtherTimerLocked() {
-        orders.deploy("batch", "{}");
+        orders.deploy("batch", "{\"parking\": {\"onArrival\": true}}");
         List<String> paid = List.of("first", "second", "third");
         paid.forEach(order -> lab.startOrder("batch", order));
         String unpaid = lab.startOrder("batch", "unpaid");
-        payDuringBatch.addAll(paid);
+        paid.forEach(order -> payDuringBatch.add(lab.inbox.messageInState(orders.pay("batch", order), "PARKED")));
 
         orders.pass(lab.database
                 .strings("select PROCESS_INSTANCE_ID_ from ACT_RU_TIMER_JOB")
@@ -183,11 +184,13 @@ abstract class TimerRacesContract {
                 }
             }
             T result = next.execute(config, command, executor);
-            String order = command instanceof MoveTimerJobsToExecutableJobsCmd || command instanceof UnlockTimerJobsCmd
-                    ? payDuringBatch.poll()
-                    : null;
-            if (order != null) {
-                lab.inbox.messageInState(orders.pay("batch", order), "DONE");
+            InboxTable.Row payment =
+                    command instanceof MoveTimerJobsToExecutableJobsCmd || command instanceof UnlockTimerJobsCmd
+                            ? payDuringBatch.poll()
+                            : null;
+            if (payment != null) {
+                orders.retry(payment.id());
+                lab.inbox.messageInState(payment.messageId(), "DONE");
             }
             return result;
         }
