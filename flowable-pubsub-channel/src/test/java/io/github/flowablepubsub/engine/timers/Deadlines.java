@@ -112,10 +112,11 @@ final class Deadlines {
     /** Waits until the message yields, and fails at once if it is delivered instead. */
     String awaitYielding(String message) {
         String row = "MESSAGE_ID_ = '" + message + "'";
-        eventually("the message to yield", () -> !lab.inbox
-                .rows(row + " and (REASON_ = 'YIELDING' or STATE_ = 'DONE')")
+        eventually("the message to yield to a timer", () -> !lab.inbox
+                .rows(row + " and (LAST_ERROR_ like 'Timer%' or STATE_ = 'DONE')")
                 .isEmpty());
         assertThat(lab.inbox.rows(row).get(0).error()).contains("Timer deadline");
+        assertThat(lab.inbox.rows(row).get(0).state()).isEqualTo("OPEN");
         return message;
     }
 

@@ -443,6 +443,8 @@ abstract class TimerHoldContract {
         assertThat(lab.inbox.sql("update FLW_PUBSUB_INBOX set MATCH_KEY_ = null where CHANNEL_KEY_ = 'earlier'"))
                 .isEqualTo(2);
 
+        // The first search has the keys filled in.
+        assertThat(new TestKitAccess(lab.node.pubsub).holdsTimer(timerOf(open))).isTrue();
         orders.pass(open, parked, unpaid);
 
         orders.awaitHeld(open, Cause.MESSAGE);
