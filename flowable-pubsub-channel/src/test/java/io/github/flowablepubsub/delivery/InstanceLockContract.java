@@ -352,7 +352,7 @@ abstract class InstanceLockContract {
                 for (int open = lab.inbox
                                         .rows("CORRELATION_KEY_ = '" + order + "' and STATE_ = 'OPEN'")
                                         .size()
-                                + lab.server.stats("one-sub").backlog() / orders.size();
+                                + lab.server.stats("one-sub").unacked() / orders.size();
                         open < 5;
                         open++) {
                     publish("one", "a", order, "busy");

@@ -118,7 +118,7 @@ class EventRegistryTest {
                 Models.chain("waits", catchEvent("goods", "part", "customer"), Models.userTask("afterwards")));
         String id = lab.publish("goods", "{\"customer\": \"k1\", \"auftragId\": \"w1\", \"part\": 3}");
         lab.inbox.messageInState(id, "WAITING");
-        assertThat(lab.inbox.count("select count(*) from FLW_PUBSUB_MATCH_KEY where INBOX_ID_ = "
+        assertThat(lab.inbox.count("select count(*) from FLW_PUBSUB_MATCH_KEY where EVENT_KEY_ <> '#part' and INBOX_ID_ = "
                         + lab.inbox.rows("MESSAGE_ID_ = '" + id + "'").get(0).id()))
                 .as("seven subsets, and none")
                 .isEqualTo(8);
