@@ -1,7 +1,9 @@
 package io.github.flowablepubsub.engine.timers;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.LostRaces;
 import io.github.flowablepubsub.store.TimerMapper;
 import io.github.flowablepubsub.store.TimerMapper.DueTimer;
 import java.time.Instant;
@@ -66,12 +68,34 @@ public final class TimerGate extends AbstractCommandInterceptor {
             return next.execute(config, command, executor);
         }
         Object result = next.execute(config, new GatedRun(run, context -> runOrAsk(run, context)), executor);
-        if (result instanceof Question question) {
+        return (T) (result instanceof Question question ? answer(question, run, config, executor) : result);
+    }
+
+    /**
+     * Tries again at once if the timer loses a race, as with a message for another branch. Flowable's own retry would
+     * give it a new due date, and so let the messages go first that have come too late.
+     */
+    private Object answer(
+            Question question, ExecuteAsyncRunnableJobCmd run, CommandConfig config, CommandExecutor executor) {
+        for (int tries = 1; ; tries++) {
             Hold hold = holds.decide(question.timer()).orElse(null);
-            result = next.execute(
-                    config, new GatedRun(run, context -> runOrHold(run, question, hold, context)), executor);
+            try {
+                return next.execute(
+                        config, new GatedRun(run, context -> runOrHold(run, question, hold, context)), executor);
+            } catch (RuntimeException e) {
+                boolean again = tries < LostRaces.MAX_TRIES
+                        && LostRaces.isLost(e, DatabaseFailures.kind(e), /* inApplication= */ true)
+                        && next.execute(config, context -> isUnchanged(run, question), executor);
+                if (!again) {
+                    throw e;
+                }
+            }
         }
-        return (T) result;
+    }
+
+    private static boolean isUnchanged(ExecuteAsyncRunnableJobCmd run, Question question) {
+        return run.getJobEntityManager().findById(run.getJobId()) instanceof JobEntity job
+                && job.getRevision() == question.revision();
     }
 
     /** A subclass, so that the other interceptors still recognize the command. */

@@ -22,10 +22,13 @@ import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.flowable.common.engine.api.FlowableOptimisticLockingException;
 import org.flowable.common.engine.impl.runtime.Clock;
 import org.flowable.engine.ManagementService;
 import org.flowable.engine.RuntimeService;
+import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,6 +43,7 @@ class LateMessagesTest {
 
     private static final String PAID = Models.userTask("paid");
 
+    private final AtomicInteger racesToLose = new AtomicInteger();
     private Lab lab;
     private Deadlines orders;
 
@@ -54,7 +58,16 @@ class LateMessagesTest {
                             .singleResult())
                     .map(wait -> Delivery.toInstance(wait.getProcessInstanceId(), () -> runtime.trigger(wait.getId())));
         };
-        lab = Lab.start(TestDatabase.H2.create(), Map.of("lookup", lookup), settings -> settings, Deadlines::pollOften);
+        JavaDelegate losesRaces = execution -> {
+            if (racesToLose.getAndDecrement() > 0) {
+                throw new FlowableOptimisticLockingException("Another branch has changed the instance");
+            }
+        };
+        lab = Lab.start(
+                TestDatabase.H2.create(),
+                Map.of("lookup", lookup, "losesRaces", losesRaces),
+                settings -> settings,
+                Deadlines::pollOften);
         orders = new Deadlines(lab);
         orders.deploy("payment", "{}");
         lab.node.deployProcess(Models.chain("child", receive("payment"), Models.userTask("inChild")));
@@ -95,6 +108,28 @@ class LateMessagesTest {
             free(instance);
             assertThat(orders.outcome(instance)).containsExactly("cancelled");
         }
+    }
+
+    /** Flowable's own retry would give the timer a new due date, before which the payment was published. */
+    @Test
+    void aTimerThatLosesARaceKeepsItsTurn_unlessItKeepsLosing() {
+        String step = Models.service("step", "losesRaces")
+                + Models.flow("deadline", "step")
+                + Models.flow("step", "cancelled");
+        lab.node.deployProcess(Models.definitions(
+                "racing", withDeadline(receive("payment"), PAID).replace(Models.flow("deadline", "cancelled"), step)));
+
+        assertThat(outcomeAfterLosing(1)).containsExactly("cancelled");
+        assertThat(outcomeAfterLosing(Integer.MAX_VALUE)).containsExactly("paid");
+    }
+
+    private List<String> outcomeAfterLosing(int races) {
+        racesToLose.set(races);
+        String instance = lab.startOrder("racing", "racing" + races);
+        passAtBusyExecutor(instance);
+        orders.awaitYielding(orders.payLate("payment", "racing" + races));
+        free(instance);
+        return orders.outcome(instance);
     }
 
     @Test
