@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.flowable.common.engine.impl.runtime.Clock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -263,12 +264,13 @@ class TimerOutagesTest {
         awaitHealthyTimers();
         eventually("its row to be removed", () -> lab.database.count(WATERMARKS, "true") == 1);
 
-        jobs.node
-                .engine
-                .getProcessEngineConfiguration()
-                .getClock()
-                .setCurrentTime(Date.from(Instant.now().plus(Duration.ofDays(3))));
-        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        Clock clock = jobs.node.engine.getProcessEngineConfiguration().getClock();
+        clock.setCurrentTime(Date.from(Instant.now().plus(Duration.ofDays(3))));
+        try {
+            assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        } finally {
+            clock.reset(); // all engines of the JVM share the time
+        }
     }
 
     private void subscribe(SubscriptionOptions options) {
