@@ -118,8 +118,12 @@ class EventRegistryTest {
                 Models.chain("waits", catchEvent("goods", "part", "customer"), Models.userTask("afterwards")));
         String id = lab.publish("goods", "{\"customer\": \"k1\", \"auftragId\": \"w1\", \"part\": 3}");
         lab.inbox.messageInState(id, "WAITING");
-        assertThat(lab.inbox.count("select count(*) from FLW_PUBSUB_MATCH_KEY where EVENT_KEY_ <> '#part' and INBOX_ID_ = "
-                        + lab.inbox.rows("MESSAGE_ID_ = '" + id + "'").get(0).id()))
+        assertThat(lab.inbox.count(
+                        "select count(*) from FLW_PUBSUB_MATCH_KEY where EVENT_KEY_ <> '#part' and INBOX_ID_ = "
+                                + lab.inbox
+                                        .rows("MESSAGE_ID_ = '" + id + "'")
+                                        .get(0)
+                                        .id()))
                 .as("seven subsets, and none")
                 .isEqualTo(8);
         String other = start("waits", Map.of("customer", "k1", "part", 4));
