@@ -89,6 +89,12 @@ final class OutcomeInvariant {
                 found.add(channel.violation("leaves messages in Pub/Sub, with " + channel.count(MessageState.WAITING)
                         + " rows waiting: " + stats));
             }
+            if (stats.unacked() == 0) {
+                // Messages yield to a stopped consumer until its leases must have ended. Let that time pass.
+                cluster.database.update(
+                        "update FLW_PUBSUB_WATERMARK set EXPIRES_AT_ = RECORDED_AT_ where STATE_ = 'STOPPED'"
+                                + " and SUBSCRIPTION_ like '%/" + channel.spec.key() + "'");
+            }
             for (MessageFacts message : channel.messages) {
                 if (message.is(MessageState.OPEN)) {
                     found.add(message.violation("stays open"));
