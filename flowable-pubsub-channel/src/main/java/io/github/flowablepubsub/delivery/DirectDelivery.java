@@ -13,6 +13,7 @@ import io.github.flowablepubsub.delivery.correlation.Outcome.Detail;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ErrorText;
+import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -22,6 +23,7 @@ import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.LostRaces;
 import io.github.flowablepubsub.store.MessageStore;
+import io.github.flowablepubsub.store.OlderMessage;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.support.Causes;
 import java.sql.SQLException;
@@ -103,6 +105,9 @@ public final class DirectDelivery {
 
     /** How long a held-back message is retried before it is nacked. */
     private static final Duration RETRY_FOR = Duration.ofMillis(500);
+
+    /** The age from which an older message that fails or yields is not waited for. */
+    private static final Duration STUCK_AFTER = Duration.ofMinutes(10);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -273,7 +278,9 @@ public final class DirectDelivery {
         if (outcome instanceof Outcome.NotNext) {
             throw new RejectedException(Rejected.heldBack("an older message of its key goes first"));
         } else if (outcome instanceof Undelivered undelivered && undelivered.reason() == Reason.YIELDING) {
-            throw attempt.postponed(); // a nack would use up its attempts in Pub/Sub
+            throw mayStayOutstanding(session, undelivered)
+                    ? attempt.postponed() // a nack would use up its attempts in Pub/Sub
+                    : new RejectedException(new Rejected(Reason.YIELDING, undelivered.error()));
         } else if (outcome instanceof Undelivered undelivered && undelivered.detail() == Detail.RECEIVER_PENDING) {
             throw new RejectedException(Rejected.heldBack(undelivered.error().summary()));
         }
@@ -284,6 +291,21 @@ public final class DirectDelivery {
         }
         attempt.write(session, change);
         return found;
+    }
+
+    /**
+     * An outstanding message holds all later timers of its channel, and the messages that queue for its instance. So it
+     * must not wait for a timer, nor for long behind a message that may itself wait for one.
+     */
+    private static boolean mayStayOutstanding(InboxSession session, Undelivered yielding) {
+        OlderMessage older = yielding.yieldsTo();
+        if (older == null) {
+            return yielding.detail() != Detail.BEHIND_TIMER;
+        }
+        Reason reason = Reason.named(older.reason());
+        boolean isDelayed = reason != null && (reason.isFailure() || reason == Reason.YIELDING);
+        InboxMessage row = isDelayed ? session.operators().message(older.row()) : null;
+        return row == null || row.receivedAt().plus(STUCK_AFTER).isAfter(row.now());
     }
 
     /**

@@ -57,10 +57,9 @@ public final class EarlierTimers {
             if (deadline != null
                     && deadline.waits().stream().anyMatch(waits::contains)
                     && executors.willFire(session, timer.event())) {
-                return Outcome.yielding(
+                return Outcome.yieldingToTimer(
                         "Timer " + Texts.printable(deadline.activity()) + " of its instance was due at " + timer.due()
-                                + ", before the message was published, and fires first",
-                        null);
+                                + ", before the message was published, and fires first");
             }
         }
         return null;

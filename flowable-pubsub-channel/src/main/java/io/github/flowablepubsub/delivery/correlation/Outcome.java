@@ -53,7 +53,9 @@ public sealed interface Outcome {
         /** The process has failed in a way that no retry can fix. */
         PERMANENT,
         /** The message must be offered again with backoff, because no event subscription can wake it. */
-        POLLED
+        POLLED,
+        /** The message yields to a timer that will end its wait. */
+        BEHIND_TIMER
     }
 
     /**
@@ -74,6 +76,10 @@ public sealed interface Outcome {
      */
     static Undelivered yielding(String why, @Nullable OlderMessage older) {
         return new Undelivered(Reason.YIELDING, ErrorText.of(why), null, Detail.NONE, older);
+    }
+
+    static Undelivered yieldingToTimer(String why) {
+        return new Undelivered(Reason.YIELDING, ErrorText.of(why), null, Detail.BEHIND_TIMER);
     }
 
     static Undelivered failedPermanently(ErrorText error) {

@@ -555,4 +555,26 @@ class InstanceOrderTest {
         assertThat(steps(order)).containsExactly("book", "note");
         assertThat(lab.server.stats(cancel + "-sub").nacks()).isZero();
     }
+
+    /** While it is outstanding, it holds every later timer of its channel. */
+    @Test
+    void withAfterCorrelationAMessageIsNackedIfTheOlderOneKeepsFailing() {
+        withOwnChannels().channel(pay).channel(cancel, Rivals.ORDER, "{\"ack\": \"afterCorrelation\"}", "");
+        deployListeners();
+        String order = orders.start("broken");
+        orders.start("2");
+        String payment = orders.publish(pay, "broken");
+        Row failing = lab.inbox.messageInState(payment, "OPEN");
+        eventually("a failure", () -> message(failing).failedSince() != null);
+        orders.publish(cancel, "broken");
+        delivered(orders.publish(cancel, "2"));
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(500)); // gives a wrong nack some time
+        assertThat(lab.server.stats(cancel + "-sub").nacks()).isZero();
+
+        lab.inbox.age(payment, Duration.ofMinutes(11));
+
+        eventually("the nack", () -> lab.server.stats(cancel + "-sub").nacks() > 0);
+        assertThat(steps(order)).isEmpty();
+        lab.server.deleteSubscription(cancel + "-sub");
+    }
 }

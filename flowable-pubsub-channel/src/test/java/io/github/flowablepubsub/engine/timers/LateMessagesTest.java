@@ -132,21 +132,24 @@ class LateMessagesTest {
         return orders.outcome(instance);
     }
 
+    /** While it was outstanding, it would hold every later timer of its channel. */
     @Test
-    void withAckAfterCorrelationALatePaymentIsNackedOnlyAfterTheTimerHasFired() {
+    void withAckAfterCorrelationALatePaymentIsNacked_andHoldsNoOtherOrdersTimer() {
         orders.deploy("direct", "{\"ack\": \"afterCorrelation\"}");
         String late = lab.startOrder("direct", "late");
         String timely = lab.startOrder("direct", "timely");
+        String unpaid = lab.startOrder("direct", "unpaid");
         passAtBusyExecutor(late);
 
         orders.payLate("direct", "late");
         orders.pay("direct", "timely");
-
         assertThat(orders.outcome(timely)).containsExactly("paid");
-        assertThat(direct().nacked()).isZero();
+        orders.pass(unpaid);
+
+        assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
+        eventually("the nack", () -> direct().nacked() > 0);
         free(late);
         assertThat(orders.outcome(late)).containsExactly("cancelled");
-        eventually("the nack", () -> direct().nacked() > 0);
         lab.server.deleteSubscription("direct-sub");
     }
 
