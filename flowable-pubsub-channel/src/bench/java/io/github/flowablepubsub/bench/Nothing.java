@@ -4,10 +4,12 @@ import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.channel.pipeline.EventDefinitions;
 import io.github.flowablepubsub.channel.pipeline.MessageReader;
 import io.github.flowablepubsub.delivery.correlation.Correlator;
+import io.github.flowablepubsub.delivery.correlation.EarlierTimers;
 import io.github.flowablepubsub.delivery.correlation.InstanceLocks;
 import io.github.flowablepubsub.delivery.correlation.OlderMessages;
 import io.github.flowablepubsub.delivery.correlation.Outcome;
 import io.github.flowablepubsub.delivery.correlation.PendingMessage;
+import io.github.flowablepubsub.delivery.correlation.TimerExecutors;
 import io.github.flowablepubsub.delivery.correlation.Turn;
 import io.github.flowablepubsub.events.Tracing;
 import io.github.flowablepubsub.store.Triggered;
@@ -32,7 +34,8 @@ final class Nothing extends Correlator {
                 Tracing.NONE,
                 (finding, key, element) -> false,
                 new OlderMessages(node.channels(), node.eventRegistry(), () -> {}),
-                (channel, before) -> false);
+                (channel, before) -> false,
+                new EarlierTimers(node.channels(), new TimerExecutors(node.configuration())));
     }
 
     @Override
