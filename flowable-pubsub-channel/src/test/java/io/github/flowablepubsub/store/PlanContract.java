@@ -173,20 +173,11 @@ abstract class PlanContract {
     }
 
     private void measureTimerHold(Map<String, Long> costs, StatementCost cost) {
-        Map<String, Object> search = new HashMap<>(Map.of(
-                "channel",
-                channel,
-                "events",
-                List.of("e"),
-                "key",
-                "free",
-                "tenant",
-                "",
-                "before",
-                OffsetDateTime.now(ZoneOffset.UTC),
-                "limit",
-                1));
-        costs.put("open message of a key", cost.of(TimerMapper.class, "openBefore", search));
+        OffsetDateTime now = OffsetDateTime.now(ZoneOffset.UTC);
+        Map<String, Object> search =
+                new HashMap<>(Map.of("channel", channel, "event", "e", "tenant", "", "before", now));
+        search.putAll(Map.of("keys", List.of("free"), "offeredBy", now, "parkedWithin", 1L));
+        costs.put("open message of a key", cost.of(TimerMapper.class, "unfinishedWithKey", search));
     }
 
     @Test

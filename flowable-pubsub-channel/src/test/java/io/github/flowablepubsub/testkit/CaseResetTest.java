@@ -24,13 +24,13 @@ class CaseResetTest {
                         <humanTask id="work"/><timerEventListener id="later"><timerExpression>PT1H</timerExpression></timerEventListener>
                       </casePlanModel></case>
                     </definitions>""");
-            Map<String, Long> before = lab.jobs().getTableCounts();
+            Map<String, Long> before = RowCounts.ofData(lab.jobs().getTableCounts());
             lab.startCase("claim", "1");
             lab.startCase("claim", "2");
 
             new TestInbox(lab.server, lab.pool).resetWithInstances();
 
-            assertThat(lab.jobs().getTableCounts()).isEqualTo(before);
+            assertThat(RowCounts.ofData(lab.jobs().getTableCounts())).isEqualTo(before);
         }
     }
 

@@ -24,7 +24,8 @@ class InboxResetTest {
         try (Lab lab = Lab.start(kind)) {
             lab.channel("orders", "{}");
             TestInbox inbox = new TestInbox(lab.server, lab.database.source());
-            Map<String, Long> before = lab.node.engine.getManagementService().getTableCount();
+            Map<String, Long> before =
+                    RowCounts.ofData(lab.node.engine.getManagementService().getTableCount());
             inbox.awaitState(lab.publish("orders", "not JSON"), "PARKED");
             inbox.awaitState(lab.publish("orders", Models.completion("1", 1)), "WAITING");
             for (int i = 0; i < 50; i++) {
@@ -35,7 +36,8 @@ class InboxResetTest {
 
             assertThat(lab.server.unacked("orders-sub")).isZero();
             lab.node.pubsub.stop();
-            assertThat(lab.node.engine.getManagementService().getTableCount()).isEqualTo(before);
+            assertThat(RowCounts.ofData(lab.node.engine.getManagementService().getTableCount()))
+                    .isEqualTo(before);
         }
     }
 
@@ -58,13 +60,15 @@ class InboxResetTest {
         try (Lab lab = Lab.start(TestDatabase.H2)) {
             lab.channel("orders", "{}");
             TestInbox inbox = new TestInbox(lab.server, lab.database.source());
-            Map<String, Long> before = lab.node.engine.getManagementService().getTableCount();
+            Map<String, Long> before =
+                    RowCounts.ofData(lab.node.engine.getManagementService().getTableCount());
             for (int test = 0; test < 5; test++) {
                 inbox.awaitState(lab.publish("orders", Models.completion("1", 1)), "WAITING");
 
                 inbox.reset();
 
-                assertThat(lab.node.engine.getManagementService().getTableCount())
+                assertThat(RowCounts.ofData(
+                                lab.node.engine.getManagementService().getTableCount()))
                         .isEqualTo(before);
             }
         }

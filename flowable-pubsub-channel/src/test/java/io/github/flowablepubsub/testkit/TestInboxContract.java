@@ -347,7 +347,8 @@ abstract class TestInboxContract {
 
     @Test
     void resetWithInstancesWaitsForARunningJobAndThenRemovesAllTestData() throws Exception {
-        Map<String, Long> before = engine.getManagementService().getTableCount();
+        Map<String, Long> before =
+                RowCounts.ofData(engine.getManagementService().getTableCount());
         lab.startOrder("caller", "4");
         lab.startOrder("async", "4");
         publish("5");
@@ -359,7 +360,8 @@ abstract class TestInboxContract {
         gate.release();
         reset.get(1, TimeUnit.MINUTES);
 
-        assertThat(engine.getManagementService().getTableCount()).isEqualTo(before);
+        assertThat(RowCounts.ofData(engine.getManagementService().getTableCount()))
+                .isEqualTo(before);
         assertThat(lab.server.published("audit")).isEmpty();
     }
 

@@ -88,8 +88,8 @@ public record InboxTables(DataSource database) {
     }
 
     /**
-     * Deletes all rows of the plugin's tables but the watermarks, and the dead-letter jobs of parked messages. Returns true if there was
-     * nothing to delete.
+     * Deletes all rows of the plugin's tables but the watermarks, and the dead-letter jobs of parked messages. Returns
+     * true if there was nothing to delete.
      */
     public boolean deleteAll() {
         return deleteFrom(table -> true) == 0;
