@@ -6,6 +6,9 @@ import { ROOT } from "./repository.js";
 /** Users copy the manual's own files, and the models of the example projects. */
 const DOWNLOAD = /^docs\/|\.(bpmn|bpmn20\.xml|channel|event)$/;
 
+/** Users also copy the source files that their pages link to. Contributors read such files in the repository. */
+const SOURCE = /\.(java|gradle|properties|xml)$/;
+
 /** @typedef {{ pages: Set<string>, repository: { url: string, revision: string } }} Site */
 
 /**
@@ -29,7 +32,8 @@ export function resolveLink(href, page, { pages, repository }) {
   if (pages.has(file)) {
     return { href: routeOf(file) + anchor };
   }
-  if (found.isFile() && DOWNLOAD.test(file) && !file.endsWith(".md")) {
+  const isCopied = DOWNLOAD.test(file) || (SOURCE.test(file) && !anchor && !/^(docs\/)?contributing\b/i.test(page));
+  if (found.isFile() && isCopied && !file.endsWith(".md")) {
     return { href: path, download: file };
   }
   return { href: `${repository.url}/${found.isFile() ? "blob" : "tree"}/${repository.revision}/${file}${anchor}` };

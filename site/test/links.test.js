@@ -22,6 +22,23 @@ test("files that users copy are downloads", () => {
   assert.equal(resolve(`../${model}`).download, model);
 });
 
+test("source files that a user's page links to are downloads, unless the link names a line", () => {
+  const recipes = "flowable-pubsub-starter/src/test/java/io/github/flowablepubsub/starter/recipes";
+  for (const file of [
+    `${recipes}/DeadlineInterleavingsTest.java`,
+    `${recipes}/FakeBilling.java`,
+    "compatibility/lines/src/test/boot-2.7/compatibility/PubSubConfiguration.java",
+    "compatibility/libraries/boot-2.7/build.gradle",
+    "quick-start/src/main/resources/application.properties",
+    "quick-start/pom.xml",
+  ]) {
+    assert.deepEqual(resolve(`../${file}`), { href: `../${file}`, download: file });
+    assert.equal(resolve(`../${file}#L3`).download, undefined);
+    assert.equal(resolveLink(`../../${file}`, "docs/contributing/tests.md", site).download, undefined);
+    assert.equal(resolveLink(file, "CONTRIBUTING.md", site).download, undefined);
+  }
+});
+
 test("source code and folders are shown in the repository", () => {
   assert.deepEqual(resolve("../pom.xml#L3"), { href: "https://example.com/a/b/blob/123/pom.xml#L3" });
   assert.deepEqual(resolve("setup"), { href: "https://example.com/a/b/tree/123/docs/setup" });
