@@ -52,3 +52,67 @@ test("a log line finds the section that it names, or else the page", () => {
     "/docs/failures.html#retry-backoff",
   ]);
 });
+
+/**
+ * Returns a search of these sections, each of which has its text as its id.
+ *
+ * @param {string[]} texts
+ */
+function searchOf(...texts) {
+  const sections = new MiniSearch(INDEX_OPTIONS);
+  sections.addAll(texts.map((text) => ({ id: text, title: "Section", text })));
+  const loaded = Search.loadJSON(JSON.stringify(sections));
+  return (/** @type {string} */ query) => loaded.search(query).map(({ id }) => id);
+}
+
+test("no hit vanishes while a word is typed", () => {
+  const texts = [
+    "deduplication",
+    "deduplicated",
+    "running",
+    "runs",
+    "retrying",
+    "retries",
+    "format",
+    "form",
+    "replica",
+  ];
+  const find = searchOf(...texts);
+  for (const word of [...texts, "replay", "reprocess", "pods"]) {
+    assert.notDeepEqual(find(word), []);
+    for (let length = 1; length < word.length; length++) {
+      const typed = word.slice(0, length);
+      assert.deepEqual([typed, ...new Set(find(word)).difference(new Set(find(typed)))], [typed]);
+    }
+  }
+});
+
+test("a whole word ranks above the longer words that begin with it", () => {
+  assert.deepEqual(searchOf("locksmith locksmith", "lock key")("lock"), ["lock key", "locksmith locksmith"]);
+});
+
+test("a word and its synonym count as one word of the query", () => {
+  assert.equal(
+    searchOf("replay retry", "replay parked", "parked key", "retry key")("replay parked")[0],
+    "replay parked",
+  );
+});
+
+test("an abbreviated word is also completed before another word", () => {
+  assert.equal(searchOf("file", "configuration file", "config")("config file")[0], "configuration file");
+});
+
+test("a section whose first sentence has the question's words ranks above one that has them here and there", () => {
+  const scattered = "A message is stored. A message arrives. The process runs. The process waits.";
+  const answer = "A message arrives before the process waits. It is stored. The node runs.";
+  assert.deepEqual(searchOf(scattered, answer)("message arrives before the process is waiting"), [answer, scattered]);
+});
+
+test("a rare longer word does not outrank the common word that was typed", () => {
+  const common = Array.from({ length: 30 }, (_, number) => `order ${number}`);
+  assert.equal(searchOf("orderly queue", ...common)("order").at(-1), "orderly queue");
+});
+
+test("a word that is completed to a name does not find the name's other parts", () => {
+  assert.deepEqual(searchOf("WAIT_START", "start")("wait"), ["WAIT_START"]);
+});

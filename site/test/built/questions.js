@@ -19,6 +19,7 @@ export const QUESTIONS = {
   ],
   "how to replay parked messages": [
     "docs/operations.md#actions",
+    "docs/operations.md#parked-messages",
     "docs/operations.md#edit-and-retry",
     "docs/operations.md#bulk-retry",
     "docs/tutorial.md#6-repair-a-parked-message",

@@ -21,6 +21,14 @@ const MUST_BE_ANSWERED = {
   AMBIGUOUS: ["docs/operations.md#ambiguous"],
 };
 
+/** @type {Record<string, string[]>} */
+const MUST_COME_FIRST = {
+  "message arrives before the process is waiting": ["docs/delivery.md#buffering-and-time-to-live"],
+  "do I need a dead letter topic": ["docs/deployment.md#subscription-settings"],
+  "multiple pods, is order kept": ["docs/deployment.md#7-replicas"],
+  "replay failed messages": ["docs/operations.md#parked-messages"],
+};
+
 const chunks = join(SITE, "assets/chunks");
 const indexFile = readdirSync(chunks).find((file) => file.startsWith("@localSearchIndex"));
 assert.ok(indexFile, `${chunks} has no search index`);
@@ -38,14 +46,15 @@ function addressOf(section) {
 }
 
 /**
- * Describes each question that has no answer within its first three hits.
+ * Describes each question that has no answer within its first hits.
  *
  * @param {Record<string, string[]>} questions
+ * @param {number} count how many hits are read
  */
-function misses(questions) {
+function misses(questions, count = 3) {
   return Object.entries(questions).flatMap(([question, answers]) => {
     const hits = search(question)
-      .slice(0, 3)
+      .slice(0, count)
       .map(({ id }) => id);
     return answers.some((answer) => hits.includes(addressOf(answer))) ? [] : `"${question}" finds ${hits.join(", ")}`;
   });
@@ -53,7 +62,7 @@ function misses(questions) {
 
 test("each section that answers a question exists", () => {
   const sections = new Set(Object.values(JSON.parse(json).documentIds));
-  const answers = [QUESTIONS, MUST_BE_ANSWERED].flatMap(Object.values).flat();
+  const answers = [QUESTIONS, MUST_BE_ANSWERED, MUST_COME_FIRST].flatMap(Object.values).flat();
   assert.deepEqual(
     answers.filter((answer) => !sections.has(addressOf(answer))),
     [],
@@ -69,4 +78,22 @@ test("the search answers 17 of 20 model-written questions within three hits", (c
 
 test("the search answers the queries on resends, discards, IAM, races and a parking reason within three hits", () => {
   assert.deepEqual(misses(MUST_BE_ANSWERED), []);
+});
+
+test("the first hit answers the questions on early messages, dead letters, several pods and replays", () => {
+  assert.deepEqual(misses(MUST_COME_FIRST, 1), []);
+});
+
+test("while a word of the manual is typed, its best section stays among the hits", () => {
+  for (const word of ["deduplication", "configuration", "authentication", "correlation", "troubleshooting", "format"]) {
+    const [best] = search(word);
+    for (let length = 1; length < word.length; length++) {
+      const typed = word.slice(0, length);
+      const shown = search(typed).slice(0, length < 6 ? undefined : 16); // the box shows 16 hits
+      assert.ok(
+        shown.some(({ id }) => id === best.id),
+        `"${typed}" does not find ${best.id}`,
+      );
+    }
+  }
 });
