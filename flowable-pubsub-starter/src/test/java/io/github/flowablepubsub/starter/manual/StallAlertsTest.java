@@ -215,6 +215,7 @@ class StallAlertsTest {
             case NO_MATCH -> receive("", "paid", "{'auftragId': '1'}");
             case NO_EVENT_DEFINITION -> receive("", "unknown", "{}");
             case HELD_BACK -> receive("", "paid", "{'auftragId': '1'}", "{'auftragId': '1'}");
+            case YIELDING -> cancelBehindAFailingPayment();
             case SUSPENDED -> {
                 app.engine.getRuntimeService().suspendProcessInstanceById(app.order(WAIT));
                 receive("", "paid", "{'auftragId': '1'}");
@@ -358,6 +359,22 @@ class StallAlertsTest {
             case "No node runs" -> scraped = false;
             default -> throw new AssertionError("Add an incident for: " + row);
         }
+    }
+
+    /** The cancellation has a key of its own, so the payment's lane does not hold it back. */
+    private static void cancelBehindAFailingPayment() {
+        app.billing = execution -> {
+            throw new IllegalStateException("billing is down");
+        };
+        app.deployProcess(Models.definitions(
+                app.name(),
+                Models.chainOf("<receiveTask id=\"wait\">" + Models.eventOf("paid") + "</receiveTask>", BILL)
+                        + "<boundaryEvent id='cancel' attachedToRef='wait'>"
+                        + Models.eventOf("paid").replace("${auftragId}", "cancel") + "</boundaryEvent>"));
+        app.start("1");
+        receive("", "paid", "{'auftragId': '1'}");
+        app.awaitRow("REASON_ = 'PROCESS_FAILED'");
+        app.pay("cancel");
     }
 
     private void holdTimer(ManagementService jobs) throws Exception {
