@@ -126,14 +126,14 @@ class CaseListenersTest {
     @Test
     void aMessageYieldsToAnOlderOneForAnotherListener() {
         ChannelId payments = new ChannelId("paid", "");
-        lab.startCase("ends", "c4");
+        lab.startCase("ends", "c5");
         lab.node.pubsub.inbox().pause(payments, ChannelPause.Scope.DELIVERY, "erika", "a test");
         String shipment;
         try {
             long payment = lab.inbox
-                    .messageInState(publish("paid", "paid", "c4"), "OPEN")
+                    .messageInState(publish("paid", "paid", "c5"), "OPEN")
                     .id();
-            shipment = publish("shipped", "shipped", "c4");
+            shipment = publish("shipped", "shipped", "c5");
             String row = "MESSAGE_ID_ = '" + shipment + "'";
             Lab.eventually("an attempt", () -> !lab.inbox
                     .rows(row + " and (STATE_ = 'DONE' or YIELDS_TO_ = " + payment + ")")
@@ -143,7 +143,7 @@ class CaseListenersTest {
             lab.node.pubsub.inbox().resume(payments, "erika", null);
         }
 
-        publish("paid", "paid", "c4"); // the sweep is off, so only a new message brings its lane back
+        publish("paid", "paid", "c5"); // the sweep is off, so only a new message brings its lane back
         lab.inbox.messageInState(shipment, "DONE");
     }
 
