@@ -31,6 +31,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -79,6 +80,11 @@ class InstanceOrderTest {
         lab.inbox.sql("delete from FLW_PUBSUB_MATCH_KEY");
         orders.resume(pay);
         orders.resume(cancel);
+        // Retried, because a message that is still outstanding may be delivered meanwhile.
+        Awaitility.await().pollDelay(Duration.ZERO).ignoreExceptions().untilAsserted(this::deleteInstances);
+    }
+
+    private void deleteInstances() {
         var runtime = lab.node.engine.getRuntimeService();
         runtime.createProcessInstanceQuery()
                 .excludeSubprocesses(true)
