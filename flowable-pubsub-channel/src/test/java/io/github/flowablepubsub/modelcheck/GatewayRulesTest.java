@@ -39,8 +39,11 @@ class GatewayRulesTest extends SharedShop {
 
     private static final String ENTRY = "LOSING_BRANCH_SETS_VARIABLE:order/either";
     private static final String AMOUNT = out("amount", "amount");
+    private static final String PAYMENT_ID = out("paymentId", "paymentId");
+    private static final String REFUND_ID = out("refundId", "refundId");
 
     static Stream<Arguments> wrongModels() {
+        String erasesPayment = "Event refunded erases the earlier value of variable paymentId.";
         String swappedAmounts = "Event paid sets variable refundAmount to its field amount."
                 + " Event refunded sets variable paidAmount to its field amount.";
         String refundOverwrites = "Event refunded sets variable amount to its field amount.";
@@ -49,7 +52,36 @@ class GatewayRulesTest extends SharedShop {
                 arguments(
                         named("two fields fill one variable", SHARED_VARIABLE),
                         "Event paid sets variable reference to null. Event refunded sets variable reference to null."),
-                arguments(named("a loop", LOOP), swappedAmounts),
+                arguments(named("a loop", LOOP), swappedAmounts + " " + erasesPayment),
+                arguments(
+                        named("a loop fills a loser's variable", loopThrough("flowable:class='a.Book'")),
+                        erasesPayment),
+                arguments(
+                        named(
+                                "a loop ends by a condition",
+                                model(PAYMENT_ID, "", flows("onPaid which") + backIf("${open > 0}"))),
+                        erasesPayment),
+                arguments(named("a loop around a sub-process", loopAround("")), erasesPayment),
+                arguments(
+                        named(
+                                "an earlier wait fills a loser's variable",
+                                after(waitFor("before", "paid", BY_ORDER + PAYMENT_ID))),
+                        erasesPayment),
+                arguments(
+                        named(
+                                "an earlier step fills a loser's variable",
+                                after("<serviceTask id='before' flowable:expression='${bank.request()}'"
+                                        + " flowable:resultVariable='paymentId'/>")),
+                        erasesPayment),
+                arguments(
+                        named(
+                                "a data object has a value",
+                                model(
+                                        PAYMENT_ID,
+                                        "",
+                                        "<dataObject id='data' name='paymentId'><extensionElements>"
+                                                + "<flowable:value>none</flowable:value></extensionElements></dataObject>")),
+                        erasesPayment),
                 arguments(named("only one branch reads a shared field", model(AMOUNT, "", "")), refundOverwrites),
                 arguments(
                         named(
@@ -85,6 +117,23 @@ class GatewayRulesTest extends SharedShop {
         return Stream.of(
                 named("each branch reads a field of its own", MERGED),
                 named("a shared field is on every branch", model(AMOUNT + out("paymentId", "paymentId"), AMOUNT, "")),
+                named("only the branch that ends a loop reads a field", model("", REFUND_ID, flows("onPaid either"))),
+                named(
+                        "a condition tells merged branches apart",
+                        model(
+                                "",
+                                REFUND_ID,
+                                flows("onPaid which", "onRefunded which") + backIf("${refundId == null}"))),
+                named(
+                        "a loop resets the variable",
+                        loopThrough("flowable:expression=\"${execution.setVariable('paymentId', null)}\"")),
+                named(
+                        "a loop resets the variable by a result",
+                        loopThrough("flowable:expression='${null}' flowable:resultVariable='paymentId'")),
+                named("each round has its own variable", loopAround("<dataObject id='data' name='paymentId'/>")),
+                named(
+                        "a transient variable",
+                        model(PAYMENT_ID.replace("/>", " transient='true'/>"), "", flows("onPaid either"))),
                 named("a correlation parameter", model(out("orderId", "paidOrder"), "", "")),
                 named(
                         "a timer",
@@ -142,6 +191,26 @@ class GatewayRulesTest extends SharedShop {
             }
             return log.all().stream().filter(line -> line.contains(ENTRY)).toList();
         }
+    }
+
+    private static String loopThrough(String step) {
+        return model(PAYMENT_ID, REFUND_ID, "<serviceTask id='step' " + step + "/>" + flows("onPaid step either"));
+    }
+
+    private static String loopAround(String declaration) {
+        return order("<subProcess id='sub'>" + declaration + "<startEvent id='inner'/>" + flows("inner either")
+                + gateway(PAYMENT_ID, "") + "</subProcess><userTask id='review'/>" + flows("start sub review sub"));
+    }
+
+    private static String after(String before) {
+        return order(before + flows("start before either") + gateway(PAYMENT_ID, ""));
+    }
+
+    private static String backIf(String condition) {
+        return "<exclusiveGateway id='which' default='otherwise'/><userTask id='ship'/>"
+                + "<sequenceFlow id='otherwise' sourceRef='which' targetRef='ship'/>"
+                + "<sequenceFlow sourceRef='which' targetRef='either'><conditionExpression>" + condition
+                + "</conditionExpression></sequenceFlow>";
     }
 
     private static String paymentOr(String otherEvent) {
