@@ -73,6 +73,16 @@ final class WatermarkTable implements InstantSource {
                 : Contact.SILENT;
     }
 
+    /** Records one consumer. Unlike the other methods, any thread may call this. */
+    void add(Watermark mark) {
+        StatementTimeout.during(
+                WRITE_TIMEOUT,
+                () -> transactions.call(session -> {
+                    session.watermarks().record(List.of(mark.row()));
+                    return true;
+                }));
+    }
+
     /** Records this node's consumers, and removes the rows of the obsolete ones. Call it after each read. */
     void write(List<Watermark> own, List<String> obsolete) {
         if (own.isEmpty() && obsolete.isEmpty() && unchanged.values().stream().allMatch(writes -> writes == 0)) {

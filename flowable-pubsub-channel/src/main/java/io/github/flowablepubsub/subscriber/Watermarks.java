@@ -153,6 +153,11 @@ public final class Watermarks {
         return backlog;
     }
 
+    /** Makes a new consumer known to all nodes. Until then, their timers would not wait for the messages that it takes. */
+    void announce(Backlog backlog) {
+        table.add(backlog.watermark());
+    }
+
     /** Reads the watermarks of all nodes, and records this node's. Costs nothing without an inbound channel. */
     public synchronized void refresh() {
         if (channels.consuming().isEmpty()

@@ -134,6 +134,27 @@ class TimerOutagesTest {
     }
 
     @Test
+    void aConsumerTakesNoPaymentBeforeTheOtherNodesKnowOfIt() {
+        subscribe(SubscriptionOptions.DEFAULT);
+        deploy(lab.node, "payment", "");
+        orders.pay("payment", "paid");
+        Plug cutOff = new Plug(lab.database, 20);
+        cutOff.hook = sql -> {
+            if (sql.toLowerCase(Locale.ROOT).matches("(?s).*into flw_pubsub_(inbox|watermark).*")) {
+                throw Plug.unavailable();
+            }
+        };
+        Member newcomer = start(Role.CONSUMER, settings(), cutOff);
+        eventually("its first attempt to connect", () -> newcomer.node.pubsub.consumers().stream()
+                .anyMatch(consumer -> consumer.state() != State.CONNECTING));
+
+        join(Role.BOTH);
+        orders.pass(paid, unpaid);
+
+        assertOnlyTheUnpaidOrderIsCancelled();
+    }
+
+    @Test
     void aConsumerAtItsBacklogLimitHoldsTheTimersOfTheNodeThatRunsJobs() {
         subscribe(SubscriptionOptions.DEFAULT);
         deploy(lab.node, "payment", ", \"consumer\": {\"pauseAtBacklog\": 2}");
@@ -291,7 +312,14 @@ class TimerOutagesTest {
     }
 
     private Member join(Role role, PubSubSettings settings) {
-        Plug plug = new Plug(lab.database, 20);
+        Member member = start(role, settings, new Plug(lab.database, 20));
+        if (role != Role.JOBS) {
+            member.awaitConsumer(State.RUNNING);
+        }
+        return member;
+    }
+
+    private Member start(Role role, PubSubSettings settings, Plug plug) {
         Node node = Node.start(lab.database, settings.setSubscriberEnabled(role != Role.JOBS), engine -> {
             Deadlines.pollOften(engine);
             engine.setDataSource(plug);
@@ -299,9 +327,6 @@ class TimerOutagesTest {
         });
         Member member = new Member(node, plug);
         members.add(member);
-        if (role != Role.JOBS) {
-            member.awaitConsumer(State.RUNNING);
-        }
         return member;
     }
 
