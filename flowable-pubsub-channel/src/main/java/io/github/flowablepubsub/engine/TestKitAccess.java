@@ -8,10 +8,13 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.reading.FixTarget;
+import io.github.flowablepubsub.store.KeyedMessage;
+import io.github.flowablepubsub.store.MatchKeys;
 import io.github.flowablepubsub.store.Triggered;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -89,14 +92,26 @@ public final class TestKitAccess {
     /** Returns the key by which a channel would deduplicate a message; null if the message has none. */
     public @Nullable String deduplicationKey(
             String channel, String tenant, byte[] body, Map<String, String> attributes) {
-        return node.transactions
-                .call(session -> {
-                    Incoming message = new Incoming(
-                            body, attributes, "preview", null, session.inbox().now());
-                    return new KeyReader(node.reader.reportingTo(FixTarget.MESSAGE, warning -> {}), null)
-                            .read(channel(channel, tenant), message, "");
-                })
-                .dedupKey();
+        return read(channel, tenant, body, attributes).dedupKey();
+    }
+
+    /** Returns the keys of the waits that would take a message, its whole key first; empty for a look-up. */
+    public List<String> matchKeys(String channel, String tenant, byte[] body, Map<String, String> attributes) {
+        return read(channel, tenant, body, attributes).matchKeys();
+    }
+
+    /** Returns the key of an event subscription, in the form of {@link #matchKeys}. */
+    public String waitKey(String event, @Nullable String configuration) {
+        return KeyedMessage.ofEvent(event, Objects.requireNonNullElse(configuration, MatchKeys.ANY));
+    }
+
+    private KeyReader.Result read(String channel, String tenant, byte[] body, Map<String, String> attributes) {
+        return node.transactions.call(session -> {
+            Incoming message = new Incoming(
+                    body, attributes, "preview", null, session.inbox().now());
+            return new KeyReader(node.reader.reportingTo(FixTarget.MESSAGE, warning -> {}), null)
+                    .read(channel(channel, tenant), message, "");
+        });
     }
 
     private RegisteredChannel channel(String key, String tenant) {

@@ -272,9 +272,9 @@ public final class Interleavings {
     }
 
     /**
-     * Allows messages of these events to be left over in some runs: they still wait at the end, expire, or are parked as
-     * {@code LEFTOVER}. In production, an operator has to look at each. A message still fails the run if it expires, and
-     * its instance waits for it later.
+     * Allows messages of these events to come too late in some runs: they still wait at the end, expire, or are parked as
+     * {@code LEFTOVER}. In production, an operator has to look at each. A message still fails the test if a wait for its
+     * event ignores it because of a wrong key, or if it expires, and its instance waits for it later.
      */
     public Interleavings allowLeftover(String... eventKeys) {
         scenario.allowedLeftovers.addAll(List.of(eventKeys));

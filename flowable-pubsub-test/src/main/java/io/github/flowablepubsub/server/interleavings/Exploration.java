@@ -35,11 +35,17 @@ public record Exploration(Stage stage, Scenario scenario) {
         if (run.problem() != null) {
             throw FailureReport.ofReplay(run);
         }
+        IgnoredMessages ignored = new IgnoredMessages();
+        ignored.add(run);
+        ignored.failure().ifPresent(failure -> {
+            throw FailureReport.ofReplay(failure.run());
+        });
     }
 
     private void search() {
         MoveChooser chooser = new MoveSearch(scenario.seed, scenario.firesAllTimers() || !scenario.partners.isEmpty());
         Coverage coverage = new Coverage(scenario);
+        IgnoredMessages ignored = new IgnoredMessages();
         Stopwatch silence = Stopwatch.createStarted();
         for (int number = 1; number <= scenario.runs; number++) {
             RunResult run = playOne(chooser, coverage);
@@ -49,12 +55,16 @@ public record Exploration(Stage stage, Scenario scenario) {
                 log.info("{} of {} runs have passed so far", number, scenario.runs);
                 silence.reset().start();
             }
+            ignored.add(run);
         }
         List<String> gaps = coverage.gaps();
         if (!gaps.isEmpty()) {
             throw new AssertionError("No run has failed, but the " + scenario.runs
                     + " runs have not tested all that is listed:\n - " + String.join("\n - ", gaps));
         }
+        ignored.failure().ifPresent(failure -> {
+            throw FailureReport.ofSearch(failure.run(), failure.number(), scenario.seed);
+        });
         log.info("All {} runs have passed. {}", scenario.runs, coverage.describeUnreached());
     }
 

@@ -162,8 +162,8 @@ final class MessageChecks {
     }
 
     private static String advice(InboxRow row) {
-        return "Check its correlation values, and let the model wait for it as long as it can come.\nIf an operator"
-                + " should handle such a message, add .allowLeftover(\"" + row.event() + "\").";
+        return "Check its correlation values, and let the model wait for it as long as it can come.\nIf it may come"
+                + " too late, and an operator should handle it then, add .allowLeftover(\"" + row.event() + "\").";
     }
 
     private static String errorOf(InboxRow row) {

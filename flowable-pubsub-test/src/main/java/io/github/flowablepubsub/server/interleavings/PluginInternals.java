@@ -126,6 +126,26 @@ final class PluginInternals {
                 .textOrNull();
     }
 
+    /** Returns the keys of the waits that would take a message, its whole key first; empty for a look-up. */
+    List<String> matchKeys(Source source, PubsubMessage message) {
+        return access
+                .call(
+                        "matchKeys",
+                        source.channel(),
+                        source.tenant(),
+                        message.getData().toByteArray(),
+                        message.getAttributesMap())
+                .elements()
+                .stream()
+                .map(PluginObject::text)
+                .toList();
+    }
+
+    /** Returns the key of an event subscription, in the form of {@link #matchKeys}. */
+    String waitKey(String event, @Nullable String configuration) {
+        return access.call("waitKey", event, configuration).text();
+    }
+
     /** Returns whether the row's policy discards it when it expires, so that no operator gets to see it. */
     boolean discardsExpired(InboxRow row) {
         return access.call("discardsExpired", row.lane().channel(), row.lane().tenant(), String.valueOf(row.event()))

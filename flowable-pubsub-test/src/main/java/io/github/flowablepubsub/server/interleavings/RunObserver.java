@@ -15,8 +15,11 @@ import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.delegate.event.FlowableActivityEvent;
+import org.flowable.engine.impl.persistence.entity.ExecutionEntity;
+import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.flowable.engine.runtime.ProcessInstance;
+import org.flowable.eventsubscription.api.EventSubscription;
 import org.flowable.job.api.Job;
 import org.flowable.task.api.Task;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,15 @@ final class RunObserver extends AbstractFlowableEventListener implements AutoClo
     /** An element of the process with this key. */
     record Element(String process, String id) {}
 
+    /**
+     * An event subscription of an instance.
+     *
+     * @param configuration the hash of its correlation values; null if it has none
+     * @param root the instance that has called its instance, directly or not; otherwise its own
+     */
+    record Wait(
+            String id, String event, @Nullable String configuration, Element element, String instance, String root) {}
+
     private final ProcessEngine engine;
 
     /** The definition id of each instance, oldest first. Includes instances whose start was rolled back. */
@@ -51,6 +63,8 @@ final class RunObserver extends AbstractFlowableEventListener implements AutoClo
 
     /** Has an element once for each committed visit. */
     private final List<Element> reached = new ArrayList<>();
+
+    private final List<Wait> waits = new ArrayList<>();
 
     private RunObserver(ProcessEngine engine) {
         this.engine = engine;
@@ -81,10 +95,7 @@ final class RunObserver extends AbstractFlowableEventListener implements AutoClo
         }
         RunningJob running = (RunningJob) command.getAttribute(RUNNING_JOB);
         if (event instanceof FlowableActivityEvent activity && isVisit(activity)) {
-            Element element = new Element(
-                    ProcessDefinitionUtil.getProcess(activity.getProcessDefinitionId())
-                            .getId(),
-                    activity.getActivityId());
+            Element element = element(activity.getProcessDefinitionId(), activity.getActivityId());
             Context.getTransactionContext()
                     .addTransactionListener(TransactionState.COMMITTED, unused -> addReached(element));
         }
@@ -96,6 +107,10 @@ final class RunObserver extends AbstractFlowableEventListener implements AutoClo
         } else if (event instanceof FlowableEntityEvent about) {
             onEntity(about, running);
         }
+    }
+
+    private static Element element(String definition, String id) {
+        return new Element(ProcessDefinitionUtil.getProcess(definition).getId(), id);
     }
 
     /** Flowable reports no start for a boundary event, nor for the start event of an event sub-process. */
@@ -138,7 +153,34 @@ final class RunObserver extends AbstractFlowableEventListener implements AutoClo
             created.add(job.getId());
         } else if (entity instanceof Task task) {
             created.add(task.getId());
+        } else if (entity instanceof EventSubscription subscription && subscription.getExecutionId() != null) {
+            onWait(subscription);
         }
+    }
+
+    private void onWait(EventSubscription subscription) {
+        ExecutionEntity execution =
+                CommandContextUtil.getExecutionEntityManager().findById(subscription.getExecutionId());
+        if (execution != null && subscription.getActivityId() != null) {
+            String instance = execution.getProcessInstanceId();
+            Wait wait = new Wait(
+                    subscription.getId(),
+                    subscription.getEventType(),
+                    subscription.getConfiguration(),
+                    element(execution.getProcessDefinitionId(), subscription.getActivityId()),
+                    instance,
+                    Objects.requireNonNullElse(execution.getRootProcessInstanceId(), instance));
+            Context.getTransactionContext().addTransactionListener(TransactionState.COMMITTED, unused -> addWait(wait));
+        }
+    }
+
+    private synchronized void addWait(Wait wait) {
+        waits.add(wait);
+    }
+
+    /** Returns the committed waits, oldest first, including those that have ended. */
+    synchronized List<Wait> waits() {
+        return List.copyOf(waits);
     }
 
     private synchronized void addCancelled(Job job) {

@@ -34,6 +34,7 @@ final class RunPlayer {
     private final ModelNames names;
     private final MessageChecks messageChecks;
     private final InstanceChecks instanceChecks;
+    private final RunWaits waits;
 
     private final List<String> steps = new ArrayList<>();
     private final List<String> moves = new ArrayList<>();
@@ -59,6 +60,7 @@ final class RunPlayer {
         engineSteps = new EngineSteps(scenario, names, timers);
         messageChecks = new MessageChecks(stage, scenario, arrivals, deliveries, names);
         instanceChecks = new InstanceChecks(stage, scenario, names);
+        waits = new RunWaits(stage, scenario, arrivals, deliveries, names);
     }
 
     RunResult play(MoveChooser chooser) {
@@ -80,6 +82,7 @@ final class RunPlayer {
                 moves,
                 jobs.hasRepeatedStep() || repeatedDelivery,
                 endless,
+                problem.isEmpty() ? waits.evidence() : new IgnoredMessages.Evidence(),
                 problem.orElse(null));
     }
 
@@ -111,6 +114,7 @@ final class RunPlayer {
             steps.add(String.join("\n", sentences));
             arrivals.collectSent();
             publishTimes.noteStep(steps.size());
+            waits.noteStep();
             List<Job> cancelled = observer.takeCancelled();
             Optional<Problem> problem = Optional.ofNullable(failure)
                     .or(messageChecks::afterStep)

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param moves the words that make {@code Interleavings.replay} repeat the run
  * @param repeatedStep whether a job or a delivery has lost a race, so that its steps ran again
  * @param endless whether the run has reached the limit on steps
+ * @param keys what the run shows about the keys of its messages and waits
  * @param problem null if the run has passed
  */
 record RunResult(
@@ -19,4 +20,10 @@ record RunResult(
         List<String> moves,
         boolean repeatedStep,
         boolean endless,
-        @Nullable Problem problem) {}
+        IgnoredMessages.Evidence keys,
+        @Nullable Problem problem) {
+
+    RunResult failingWith(Problem found) {
+        return new RunResult(steps, publishTimes, moves, repeatedStep, endless, keys, found);
+    }
+}
