@@ -25,7 +25,7 @@ public record ChannelPolicy(
         @Property("Retries with exponential backoff when the process fails.") RetryPolicy retry,
         @Property("Messages that nobody took.") ParkingPolicy parking,
         @Property("What is kept of finished messages.") RetentionPolicy retention,
-        @Property("By event key: cardinality, buffer, retry, parking and expectWithin in place of the channel's.")
+        @Property("By event key: its own deduplication.key, cardinality, buffer, retry, parking and expectWithin.")
                 Map<String, ChannelPolicy> events,
         @Property("How long an instance may wait before it is overdue; unset or zero: never.") @Nullable
                 Duration expectWithin) {
@@ -68,8 +68,8 @@ public record ChannelPolicy(
     /** The {@code policy.deduplication} section: how a duplicate message is recognised. */
     public record DeduplicationPolicy(
             @Property(
-                            value = "Value that identifies a duplicate, besides its message id.",
-                            words = {"auto", "none", "correlationKey", "attribute:NAME", "payload:NAME"})
+                            value = "What identifies an event. After payload:, commas separate several fields.",
+                            words = {"auto", "none", "content", "correlationKey", "attribute:NAME", "payload:NAME"})
                     String key,
             @Property(value = "How long rows of finished messages are kept to recognise duplicates.", min = "PT10M")
                     Duration window,

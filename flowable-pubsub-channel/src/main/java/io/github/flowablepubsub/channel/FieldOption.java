@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path the option's path in the channel file, such as {@code policy.order}
  * @param description the option and its value, for the log
- * @param field the name of the required field; null if any field of the given kind is enough
+ * @param field the name of the required field
  */
 @Internal
-public record FieldOption(String path, String description, Kind kind, @Nullable String field) {
+public record FieldOption(String path, String description, Kind kind, String field) {
 
     /** The kind of event field that a channel option requires. */
     public enum Kind {
@@ -39,25 +39,13 @@ public record FieldOption(String path, String description, Kind kind, @Nullable 
         }
     }
 
-    /** Returns the channel's deduplication key and order key options, if they take their key from an event field. */
-    public static List<FieldOption> ofKeys(RegisteredChannel channel) {
-        List<FieldOption> options = new ArrayList<>();
-        ChannelPolicy policy = channel.config().policy();
-        KeySource deduplication = channel.options().deduplication();
-        String path = "policy.deduplication.key";
-        if (deduplication.type() == KeySource.Type.PAYLOAD) {
-            options.add(
-                    new FieldOption(path, path + " " + policy.deduplication().key(), Kind.ANY, deduplication.name()));
-        } else if (deduplication.type() == KeySource.Type.CORRELATION_KEY) {
-            options.add(
-                    new FieldOption(path, path + " " + policy.deduplication().key(), Kind.CORRELATION_PARAMETER, null));
-        }
+    /** Returns the option {@code policy.order}, if it takes the order key from an event field. */
+    public static List<FieldOption> ofOrder(RegisteredChannel channel) {
         KeySource order = channel.options().order();
-        if (order.type() == KeySource.Type.PARAMETER) {
-            options.add(new FieldOption(
-                    "policy.order", "policy.order " + policy.order(), Kind.CORRELATION_PARAMETER, order.name()));
-        }
-        return options;
+        String description = "policy.order " + channel.config().policy().order();
+        return order.type() == KeySource.Type.PARAMETER
+                ? List.of(new FieldOption("policy.order", description, Kind.CORRELATION_PARAMETER, order.name()))
+                : List.of();
     }
 
     /**
@@ -97,11 +85,11 @@ public record FieldOption(String path, String description, Kind kind, @Nullable 
 
     /** Returns whether the option has an effect on an event with these fields. */
     public boolean appliesTo(Collection<EventPayload> fields) {
-        return fields.stream().anyMatch(one -> (field == null || field.equals(one.getName())) && kind.includes(one));
+        return fields.stream().anyMatch(one -> field.equals(one.getName()) && kind.includes(one));
     }
 
     /** Describes what the event must declare, such as "correlation parameter orderId". */
     public String needs() {
-        return field == null ? kind.noun : kind.noun + " " + field;
+        return kind.noun + " " + field;
     }
 }

@@ -3,10 +3,9 @@ package io.github.flowablepubsub.channel;
 import io.github.flowablepubsub.Internal;
 
 /**
- * Where a message's order key or deduplication key comes from: the parsed value of {@code policy.order} or
- * {@code policy.deduplication.key}.
+ * Where a message's order key comes from: the parsed value of {@code policy.order}.
  *
- * @param name the name of the correlation parameter, Pub/Sub attribute or payload field; empty for the other types
+ * @param name the name of the correlation parameter; empty for the other types
  */
 @Internal
 public record KeySource(Type type, String name) {
@@ -15,9 +14,7 @@ public record KeySource(Type type, String name) {
         NONE,
         CORRELATION_KEY,
         ORDERING_KEY,
-        PARAMETER,
-        ATTRIBUTE,
-        PAYLOAD
+        PARAMETER
     }
 
     /** Parses an option's value that {@link PropertyCheck} has accepted. */
@@ -29,8 +26,6 @@ public record KeySource(Type type, String name) {
                     case "correlationKey", "strict" -> Type.CORRELATION_KEY;
                     case "orderingKey" -> Type.ORDERING_KEY;
                     case "parameter" -> Type.PARAMETER;
-                    case "attribute" -> Type.ATTRIBUTE;
-                    case "payload" -> Type.PAYLOAD;
                     default -> throw new IllegalArgumentException("Unknown source of a key: " + option);
                 };
         return new KeySource(type, colon < 0 ? "" : option.substring(colon + 1));

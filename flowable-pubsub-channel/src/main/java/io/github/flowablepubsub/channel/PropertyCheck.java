@@ -39,11 +39,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class PropertyCheck {
 
-    /**
-     * The policy options that may differ by event, because they apply at delivery and are not fixed when a message is
-     * stored.
-     */
-    static final Set<String> OF_AN_EVENT = Set.of("cardinality", "buffer", "retry", "parking", "expectWithin");
+    /** The policy options and sections that may differ by event. */
+    static final Set<String> OF_AN_EVENT =
+            Set.of("deduplication", "cardinality", "buffer", "retry", "parking", "expectWithin");
+
+    /** The options within those sections that apply to a whole channel. */
+    static final List<String> NOT_OF_AN_EVENT =
+            List.of("deduplication.window", "deduplication.onConflict", "parking.laterMessages");
 
     /** The sections of a channel file for which application properties can set defaults. */
     private static final Set<String> OF_APPLICATION = Set.of("policy", "consumer");
@@ -278,10 +280,13 @@ final class PropertyCheck {
                 add(path + "." + key, event.getValue(), "is not the key of an event; placeholders are for values only");
             } else if (!event.getValue().isNull()) {
                 good.set(key, section(path + "." + key, event.getValue(), type, ofAnEvent(type)));
-                require(
-                        !event.getValue().path("parking").hasNonNull("laterMessages"),
-                        path + "." + key + ".parking.laterMessages",
-                        "can't differ between events; set policy.parking.laterMessages");
+                for (String option : NOT_OF_AN_EVENT) {
+                    JsonNode value = event.getValue().at(pointer(option));
+                    require(
+                            value.isMissingNode() || value.isNull(),
+                            path + "." + key + "." + option,
+                            "can't differ between events; set policy." + option);
+                }
             }
         });
         return good;

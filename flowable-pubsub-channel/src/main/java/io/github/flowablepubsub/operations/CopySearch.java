@@ -2,7 +2,6 @@ package io.github.flowablepubsub.operations;
 
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.delivery.LaneOrder;
 import io.github.flowablepubsub.inbox.ChannelId;
@@ -84,7 +83,7 @@ final class CopySearch {
                                 parked.id(),
                                 event,
                                 parked.channel(),
-                                deduplicates(channel) && !lacksDeduplicationValue(session, parked));
+                                deduplicates(channel, event) && !lacksDeduplicationValue(session, parked));
     }
 
     /** A retry delivers such a message as new. An unreadable message gets its key only when a retry can read it. */
@@ -110,7 +109,7 @@ final class CopySearch {
         parked.forEach((kind, messages) -> {
             RegisteredChannel channel = channels.find(kind.channel()).orElse(null);
             LaterMessages later = laterMessages(session, channel, kind, messages);
-            Set<Long> repeated = deduplicates(channel) ? Set.of() : followedByAnother(messages);
+            Set<Long> repeated = deduplicates(channel, kind.event()) ? Set.of() : followedByAnother(messages);
             boolean holdsBack = channel != null && LaneOrder.waitsForParked(channel);
             for (KeyedMatch message : messages) {
                 if (Reason.DUPLICATE_CONFLICT.name().equals(message.reason())) {
@@ -124,13 +123,15 @@ final class CopySearch {
                         holdingBack.add(message.id());
                     }
                 }
-                if (!delivered && (repeated.contains(message.id()) || mayHaveUnseenCopy(channel, message, now))) {
+                if (!delivered
+                        && (repeated.contains(message.id())
+                                || mayHaveUnseenCopy(channel, kind.event(), message, now))) {
                     unchecked.add(message.id());
                 }
             }
         });
         boolean withoutDeduplicationKey = parked.keySet().stream()
-                .anyMatch(kind -> !deduplicates(channels.find(kind.channel()).orElse(null)));
+                .anyMatch(kind -> !deduplicates(channels.find(kind.channel()).orElse(null), kind.event()));
         return new InboxSelection.Copies(
                 sorted(Stream.of(conflicts, deliveredLater, pendingLater)
                         .flatMap(List::stream)
@@ -155,7 +156,7 @@ final class CopySearch {
         }
         for (String event : equivalentEvents(channel, kind.event())) {
             // Most deduplication keys are compared only within one event.
-            boolean deduplicated = deduplicates(channel) && event.equals(kind.event());
+            boolean deduplicated = deduplicates(channel, event) && event.equals(kind.event());
             latest(session.instances(), kind, messages, event, deduplicated).forEach(later::add);
         }
         return later;
@@ -208,16 +209,17 @@ final class CopySearch {
     }
 
     /** A copy can't be found without any key, or after retention has removed it at the end of the window. */
-    private static boolean mayHaveUnseenCopy(@Nullable RegisteredChannel channel, KeyedMatch message, Instant now) {
-        if (channel == null || (message.key() == null && !deduplicates(channel))) {
+    private static boolean mayHaveUnseenCopy(
+            @Nullable RegisteredChannel channel, @Nullable String event, KeyedMatch message, Instant now) {
+        if (channel == null || (message.key() == null && !deduplicates(channel, event))) {
             return true;
         }
         Duration window = channel.config().policy().deduplication().window();
         return Instant.EPOCH.plus(message.publishedAt(), ChronoUnit.MICROS).isBefore(now.minus(window));
     }
 
-    private static boolean deduplicates(@Nullable RegisteredChannel channel) {
-        return channel != null && channel.options().deduplication().type() != KeySource.Type.NONE;
+    private static boolean deduplicates(@Nullable RegisteredChannel channel, @Nullable String event) {
+        return channel != null && channel.options().deduplication(event).isNamed();
     }
 
     private static List<Long> sorted(List<Long> rows) {

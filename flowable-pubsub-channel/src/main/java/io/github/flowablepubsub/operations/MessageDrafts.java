@@ -6,7 +6,7 @@ import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelOptions.BodyFormat;
 import io.github.flowablepubsub.channel.ChannelPolicy;
-import io.github.flowablepubsub.channel.KeySource;
+import io.github.flowablepubsub.channel.DeduplicationKey;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.channel.pipeline.EventDefinitions;
 import io.github.flowablepubsub.channel.pipeline.MessageKeys;
@@ -223,10 +223,10 @@ record MessageDrafts(EventDefinitions definitions) {
 
     private static String ifRealMessageComes(RegisteredChannel channel, String event) {
         ChannelPolicy.DeduplicationPolicy policy = channel.config().policy().deduplication();
-        KeySource key = channel.options().deduplication();
+        DeduplicationKey key = channel.options().deduplication(event);
         String asNew = "is delivered if a receiver then waits for it. " + withoutReceiver(channel, event);
-        if (key.type() == KeySource.Type.NONE) {
-            String unless = channel.options().deduplicatesByEventId()
+        if (!key.isNamed()) {
+            String unless = key.type() == DeduplicationKey.Type.AUTO
                     ? ", unless you have entered its CloudEvents source and id, or its flowable-event-id. Without those, it "
                     : ". It ";
             return "If the real message still comes, it is not recognized as a duplicate" + unless + asNew;
@@ -235,14 +235,16 @@ record MessageDrafts(EventDefinitions definitions) {
                 switch (key.type()) {
                     case ATTRIBUTE -> " and you have entered its attribute " + key.name();
                     case PAYLOAD -> " and you have entered its value of " + key.name();
+                    case CONTENT -> " and you have entered its body in every byte";
                     default -> "";
                 };
-        if (key.type() != KeySource.Type.ATTRIBUTE
+        if ((key.type() != DeduplicationKey.Type.ATTRIBUTE || key.ofEvent())
                 && channel.config().equivalentEvents(event).size() > 1) {
-            // A deduplication key that is not an attribute is unique per event, not per BPMN message.
+            // A deduplication key that is not the channel's attribute is unique per event, not per BPMN message.
             condition = " as event " + event + condition;
         }
-        boolean isEventId = key.equals(new KeySource(KeySource.Type.ATTRIBUTE, MessageKeys.EVENT_ID));
+        boolean isEventId =
+                key.type() == DeduplicationKey.Type.ATTRIBUTE && key.name().equals(MessageKeys.EVENT_ID);
         String conflict = channel.config().policy().ack() == ChannelPolicy.Ack.AFTER_CORRELATION
                 ? "nacked as a conflict"
                 : "parked as a conflict";

@@ -53,7 +53,7 @@ class EventPolicyFilesTest {
             quoteCharacter = '`',
             value = {
                 "'a': {'bufer': {}}                  | policy.events.a.bufer = {}: unknown property, did you mean"
-                        + " policy.events.a.buffer? available in policy.events.a: buffer, cardinality, expectWithin, parking, retry",
+                        + " policy.events.a.buffer? available in policy.events.a: buffer, cardinality, deduplication, expectWithin, parking, retry",
                 "'a.b': {'retry': {'maxDealy': 1}}   | policy.events.a.b.retry.maxDealy = 1: unknown property, did you mean"
                         + " policy.events.a.b.retry.maxDelay? available in policy.events.a.b.retry: giveUpAfter, ",
                 "'a': {'timeToLive': 'P1D'}          | policy.events.a.timeToLive = \"P1D\": unknown property, did you mean"
@@ -66,8 +66,10 @@ class EventPolicyFilesTest {
                 "'a': {'buffer': {'alarmAfter': '1y'}}     | policy.events.a.buffer.alarmAfter = \"1y\": must be a duration",
                 "'a': {'ack': 'afterStore'}          | policy.events.a.ack = \"afterStore\": unknown property, did you mean policy.ack?",
                 "'a': {'order': 'none'}              | policy.events.a.order = \"none\": unknown property, did you mean"
-                        + " policy.order? available in policy.events.a: buffer, cardinality, expectWithin, parking, retry",
-                "'a': {'deduplication': {'window': 'P1D'}} | policy.events.a.deduplication = {\"window\":\"P1D\"}: unknown property",
+                        + " policy.order? available in policy.events.a: buffer, cardinality, deduplication, expectWithin, parking, retry",
+                "'a': {'deduplication': {'window': 'P1D'}} | policy.events.a.deduplication.window: can't differ between events; set policy.deduplication.window",
+                "'a': {'deduplication': {'onConflict': 'ignore'}} | policy.events.a.deduplication.onConflict: can't differ",
+                "'a': {'deduplication': {'key': 'contents'}} | policy.events.a.deduplication.key = \"contents\": is unknown, did you mean content?",
                 "'a': {'retention': {'payload': 'P1D'}}    | policy.events.a.retention = {\"payload\":\"P1D\"}: unknown property",
                 "'a': {'events': {'b': {}}}          | policy.events.a.events = {\"b\":{}}: unknown property",
                 "'a': {'policy': {}}                 | policy.events.a.policy = {}: unknown property",

@@ -75,6 +75,26 @@ class DeliveryExamplesTest {
     }
 
     @Test
+    void theDocumentedKeyOfSeveralFieldsDropsARepeatedScan() {
+        try (Lab lab = Lab.start(TestDatabase.H2)) {
+            String fields =
+                    """
+                    {"key": "scanned", "payload": [{"name": "trackingNumber", "type": "string"},
+                      {"name": "status", "type": "string"}, {"name": "time", "type": "string"}]}""";
+            lab.node.deployEvents(Map.of("scanned.event", fields));
+            String policy = Manual.block("docs/delivery.md", "file: deduplication by event");
+            lab.channel("scans", policy, "{\"fixedValue\": \"scanned\"}");
+
+            for (String time : List.of("10:00", "10:00", "11:00")) {
+                lab.publish("scans", "{\"trackingNumber\": \"1Z\", \"status\": \"out\", \"time\": \"" + time + "\"}");
+            }
+
+            Lab.eventually("acked", () -> lab.server.stats("scans-sub").unacked() == 0);
+            assertThat(lab.inbox.rows()).hasSize(2);
+        }
+    }
+
+    @Test
     void theDocumentedUniqueStartAllowsOneRunningInstancePerKey() {
         try (Lab lab = Lab.start(TestDatabase.H2)) {
             String start = Manual.block("docs/delivery.md", "xml: unique start");
@@ -91,7 +111,7 @@ class DeliveryExamplesTest {
 
             TaskService tasks = lab.node.engine.getTaskService();
             tasks.complete(tasks.createTaskQuery().singleResult().getId());
-            lab.inbox.messageInState(lab.publish("orders", order), "DONE");
+            lab.inbox.messageInState(lab.publish("orders", "{\"orderId\": \"4711\", \"amount\": 5}"), "DONE");
             assertThat(lab.tasksOf("order")).isEqualTo(1);
         }
     }

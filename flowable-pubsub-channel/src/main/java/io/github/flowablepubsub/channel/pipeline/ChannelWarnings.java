@@ -5,8 +5,8 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import io.github.flowablepubsub.channel.DeduplicationKey;
 import io.github.flowablepubsub.channel.FieldOption;
-import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.reading.FieldHint;
@@ -169,11 +169,10 @@ final class ChannelWarnings {
             Incoming message,
             PayloadReader fields,
             Predicate<EventPayload> mapped,
-            ReadResult reading) {
-        KeySource by = channel.options().deduplication();
-        boolean lacksKey =
-                by.type() == KeySource.Type.PAYLOAD && MessageKeys.dedupKey(reading, by, message.attributes()) == null;
-        Predicate<String> isKey = name -> lacksKey && name.equals(by.name());
+            EventInstance event) {
+        List<String> keyFields =
+                channel.options().deduplication(event.getEventKey()).fields(MessageKeys.definitions(event));
+        Predicate<String> isKey = name -> keyFields.contains(name) && MessageKeys.fieldValue(event, name) == null;
         fields.explainMissing(field ->
                         (mapped.test(field) || isKey.test(field.getName())) && !reportedEmpty.contains(field.getName()))
                 .forEach((name, hint) -> {
@@ -226,9 +225,9 @@ final class ChannelWarnings {
         });
     }
 
-    void checkDeduplicationAttribute(RegisteredChannel channel, Incoming message, FixTarget target) {
-        KeySource by = channel.options().deduplication();
-        if (by.type() == KeySource.Type.ATTRIBUTE
+    void checkDeduplicationAttribute(
+            RegisteredChannel channel, DeduplicationKey by, Incoming message, FixTarget target) {
+        if (by.type() == DeduplicationKey.Type.ATTRIBUTE
                 && !message.attributes().containsKey(by.name())
                 && absentAttributes.allows(by.name())) {
             String similar = NearMiss.closest(by.name(), message.attributes().keySet())
@@ -266,7 +265,15 @@ final class ChannelWarnings {
         List<EventPayload> fields = new ArrayList<>(event.model().getPayload());
         result.getPayloadInstances().forEach(field -> fields.add(field.getEventPayloadDefinition()));
         String key = event.model().getKey();
-        List<FieldOption> options = new ArrayList<>(FieldOption.ofKeys(channel));
+        String delivered = result.getEventKey();
+        if (!channel.options().deduplication(delivered).appliesTo(fields)) {
+            log.warn(
+                    "Channel {}: policy.deduplication.key {} has no effect on event {}, which does not declare it. Correct the name, add it to the event definition, or set the event's own key in policy.events",
+                    channel.id(),
+                    channel.config().policy(delivered).deduplication().key(),
+                    delivered);
+        }
+        List<FieldOption> options = new ArrayList<>(FieldOption.ofOrder(channel));
         if (channel.config().onlyEvent() != null) {
             options.addAll(FieldOption.ofSharedMapping(channel.config()));
         }

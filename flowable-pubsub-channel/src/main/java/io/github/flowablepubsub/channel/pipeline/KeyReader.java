@@ -134,9 +134,11 @@ public final class KeyReader {
         if (keys.eventKey() == null) {
             keys = new MessageKeys(retainedAs, keys.tenantId(), keys.correlationKey(), keys.orderKey());
         }
-        String dedupKey = options.deduplicatesByEventId()
-                ? MessageKeys.eventIdKey(reading, message.attributes())
-                : MessageKeys.dedupKey(reading, options.deduplication(), message.attributes());
+        String dedupKey = MessageKeys.dedupKey(
+                reading,
+                options.deduplication(keys.eventKey()),
+                message.attributes(),
+                () -> NewMessage.hash(message.body(), headers(channel, reading)));
         if (dedupKey != null
                 && !dedupKey.startsWith(NewMessage.EVENT_ID_KEY)
                 && !knowsTenant(channel.config(), reading)) {

@@ -2,7 +2,10 @@ package io.github.flowablepubsub.channel.pipeline;
 
 import com.google.common.base.Joiner;
 import com.google.common.base.Strings;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.DeduplicationKey;
 import io.github.flowablepubsub.channel.KeySource;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -10,10 +13,13 @@ import io.github.flowablepubsub.reading.CloudEvents;
 import io.github.flowablepubsub.store.TenantPrefix;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
+import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,61 +91,96 @@ public record MessageKeys(
     /**
      * Computes the deduplication key of a message, as it is stored in the database.
      *
-     * @param by the source of the key, from {@code policy.deduplication.key}
-     * @return null when the message has none: the value is absent, null or blank, or can't be read
+     * @param contentHash returns the {@link NewMessage#hash} of the message
+     * @return null when the message has none: a value is absent, null or blank, or can't be read
      */
-    public static @Nullable String dedupKey(ReadResult reading, KeySource by, Map<String, String> attributes) {
+    static @Nullable String dedupKey(
+            ReadResult reading, DeduplicationKey by, Map<String, String> attributes, Supplier<String> contentHash) {
         EventInstance event = first(reading);
-        // A deduplication key from an attribute must be unique across the channel; other keys only per event.
-        boolean attribute = by.type() == KeySource.Type.ATTRIBUTE;
-        String value = attribute ? attributes.get(by.name()) : event == null ? null : dedupKey(event, by);
+        String value =
+                switch (by.type()) {
+                    case NONE -> null;
+                    case ATTRIBUTE -> attributes.get(by.name());
+                    case AUTO -> reading instanceof ReadResult.Events read ? eventId(read, attributes) : null;
+                    case PAYLOAD -> event == null ? null : fieldValues(event, by);
+                    case CORRELATION_KEY -> event == null ? null : named(correlationValues(event));
+                    // A correlation value need not be in the body: it may be the ordering key. Stored format.
+                    case CONTENT ->
+                        event == null ? null : "content " + contentHash.get() + " " + named(correlationValues(event));
+                };
+        boolean attribute = by.type() == DeduplicationKey.Type.ATTRIBUTE;
         if (value == null || value.isBlank()) {
             return null;
         } else if (attribute && by.name().equals(EVENT_ID)) {
             return Keys.column(NewMessage.EVENT_ID_KEY + value);
         }
-        String ofEvent = attribute || event == null ? "" : event.getEventKey() + "/";
-        return Keys.column(TenantPrefix.of(tenant(reading)) + ofEvent + value);
+        // The channel's attribute must be unique across the channel; other keys only per event.
+        String prefix = TenantPrefix.of(tenant(reading));
+        if (attribute && !by.ofEvent()) {
+            return Keys.column(prefix + value);
+        }
+        return event == null ? null : Keys.column(prefix + event.getEventKey() + "/" + value);
     }
 
     /**
-     * Computes the deduplication key of a message on a channel that names none. Nobody has vouched for these ids, and
-     * some publishers copy a request's attributes to their replies. So the key is unique per event, content is compared,
-     * and the id that the last publisher is most likely to have set counts.
-     *
-     * @return null if the message has no event id, or its event is not known yet
+     * Returns the id that identifies a message on a channel that names no key; null if it has none. Nobody has vouched
+     * for these ids, and some publishers copy a request's attributes to their replies. So the key is unique per event,
+     * content is compared, and the id that the last publisher is most likely to have set counts.
      */
-    static @Nullable String eventIdKey(ReadResult reading, Map<String, String> attributes) {
-        if (!(reading instanceof ReadResult.Events read)) {
-            return null;
-        }
+    private static @Nullable String eventId(ReadResult.Events read, Map<String, String> attributes) {
         String cloudEvent = read.envelopeId() != null
                 ? read.envelopeId()
                 : CloudEvents.identity(attributes.get("ce-source"), attributes.get("ce-id"));
         String sendId = attributes.getOrDefault(EVENT_ID, "");
         if (cloudEvent == null && sendId.isBlank()) {
-            return null;
+            // Kafka's spelling comes last, because stored keys of messages that have both use the send's id.
+            cloudEvent = CloudEvents.identity(attributes.get("ce_source"), attributes.get("ce_id"));
         }
         // Stored format: never reword.
-        String id = cloudEvent != null ? "CloudEvent " + cloudEvent : EVENT_ID + " " + sendId;
-        return Keys.column(
-                TenantPrefix.of(tenant(reading)) + read.events().get(0).getEventKey() + "/" + id);
+        if (cloudEvent != null) {
+            return "CloudEvent " + cloudEvent;
+        }
+        return sendId.isBlank() ? null : EVENT_ID + " " + sendId;
     }
 
-    private static @Nullable String dedupKey(EventInstance event, KeySource by) {
-        return switch (by.type()) {
-            case NONE -> null;
-            // Include the parameter names, so that a=1 without b differs from b=1 without a.
-            case CORRELATION_KEY ->
-                Joiner.on(",").withKeyValueSeparator("=").join(new TreeMap<>(correlationValues(event)));
-            default ->
-                event.getPayloadInstances().stream()
-                        .filter(field -> field.getDefinitionName().equals(by.name()) && field.getValue() != null)
-                        .map(field -> field.getValue().toString())
-                        .filter(value -> !value.equals("null")) // Flowable 7.2 reads a JSON null as the text "null"
-                        .findFirst()
-                        .orElse(null);
-        };
+    /** Returns null if any of the key's fields has no value, because the others may be equal in separate events. */
+    private static @Nullable String fieldValues(EventInstance event, DeduplicationKey by) {
+        Map<String, String> values = new TreeMap<>();
+        for (String name : by.fields(definitions(event))) {
+            String value = fieldValue(event, name);
+            if (value == null) {
+                return null;
+            }
+            values.put(name, value);
+        }
+        // Stored format. Escaping keeps a comma in a value from shifting the rest into the next field.
+        return values.size() == 1
+                ? Iterables.getOnlyElement(values.values())
+                : named(Maps.transformValues(
+                        values, value -> value.replace("\\", "\\\\").replace(",", "\\,")));
+    }
+
+    /** Returns a field's value as a part of a deduplication key; null if it is absent or blank. */
+    static @Nullable String fieldValue(EventInstance event, String name) {
+        return event.getPayloadInstances().stream()
+                .filter(field -> field.getDefinitionName().equals(name) && field.getValue() != null)
+                .map(field -> field.getValue().toString())
+                .filter(value -> !value.equals("null")) // Flowable 7.2 reads a JSON null as the text "null"
+                .findFirst()
+                .filter(value -> !value.isBlank())
+                .orElse(null);
+    }
+
+    /** Returns the definitions of the fields that an event has been given. */
+    static List<EventPayload> definitions(EventInstance event) {
+        return event.getPayloadInstances().stream()
+                .map(EventPayloadInstance::getEventPayloadDefinition)
+                .toList();
+    }
+
+    /** Includes the names, so that a=1 without b differs from b=1 without a. */
+    private static String named(Map<String, ?> values) {
+        return Joiner.on(",").withKeyValueSeparator("=").join(new TreeMap<>(values));
     }
 
     /** Returns the values of an event's correlation parameters by name, without null or blank ones. */

@@ -5,6 +5,7 @@ import static io.github.flowablepubsub.channel.pipeline.ReadFailures.ifReadable;
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelOptions.BodyFormat;
+import io.github.flowablepubsub.channel.DeduplicationKey;
 import io.github.flowablepubsub.channel.DelegateExpressions;
 import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
 import io.github.flowablepubsub.channel.RegisteredChannel;
@@ -190,7 +191,7 @@ final class MessageReading {
                     message,
                     fields,
                     everyField ? expected : expected.and(config.mapping(key)::names),
-                    reading);
+                    read.events().get(0));
             if (!filledByBean) {
                 warn.renamedFields(channel, definition, message, fields, expected);
             }
@@ -315,15 +316,17 @@ final class MessageReading {
         if (events.isEmpty()) {
             return new ReadResult.Filtered();
         }
-        warn.checkDeduplicationAttribute(channel, message, target);
         MetadataFields metadata = new MetadataFields(definitions, config, message);
+        List<EventInstance> instances = events.stream()
+                .map(event -> metadata.addTo((EventInstance) event.getEventObject()))
+                .toList();
+        DeduplicationKey key = channel.options().deduplication(instances.get(0).getEventKey());
+        warn.checkDeduplicationAttribute(channel, key, message, target);
         return new ReadResult.Events(
-                events.stream()
-                        .map(event -> metadata.addTo((EventInstance) event.getEventObject()))
-                        .toList(),
+                instances,
                 hint,
                 note,
-                opened != null && channel.options().deduplicatesByEventId()
+                opened != null && key.type() == DeduplicationKey.Type.AUTO
                         ? opened.body().cloudEventIdentity()
                         : null);
     }

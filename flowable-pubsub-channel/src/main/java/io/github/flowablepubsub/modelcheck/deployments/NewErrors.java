@@ -9,8 +9,10 @@ import io.github.flowablepubsub.modelcheck.Origin;
 import io.github.flowablepubsub.modelcheck.Problem;
 import io.github.flowablepubsub.modelcheck.deployments.Definition.Version;
 import io.github.flowablepubsub.modelcheck.deployments.DefinitionReader.Listing;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -52,7 +54,7 @@ record NewErrors(DefinitionReader reader, IgnoredFindings ignored, boolean event
         if (models.isEmpty()) {
             return List.of();
         }
-        List<ModelFinding> errors = errors(reader.read(after)).stream()
+        List<ModelFinding> errors = errors(reader.read(after), this::isCertain).stream()
                 .filter(error -> (isLast && eventsAreComplete)
                         || error.code() == Code.START_TAKES_MESSAGES // also if the wait is new, and the start event old
                         || models.stream().anyMatch(model -> model.has(error)))
@@ -71,17 +73,32 @@ record NewErrors(DefinitionReader reader, IgnoredFindings ignored, boolean event
         if (files.channels().isEmpty()) {
             return List.of();
         }
+        Set<String> brought =
+                files.events().stream().map(event -> event.origin().key()).collect(Collectors.toSet());
         List<ModelFinding> errors = without(
-                errors(reader.withoutModels(files.channels(), files.events())),
+                errors(
+                        reader.withoutModels(files.channels(), files.events()),
+                        problem -> isCertain(problem) || isWrongKey(problem, brought)),
                 () -> reader.withoutModels(files.replacedChannels(), List.of()));
         // A refused release leaves its channels deployed, and the previous release must be able to restore its own.
         return errors.isEmpty() || files.wereAllDeployedBefore() ? List.of() : errors;
     }
 
-    private List<ModelFinding> errors(Deployed deployed) {
+    private boolean isCertain(Problem problem) {
+        return problem.missing() == null && (eventsAreComplete || !problem.needsNewerEvent());
+    }
+
+    /** Returns whether events lack a deduplication key, and no newer version of them is to be expected. */
+    private boolean isWrongKey(Problem problem, Set<String> broughtEvents) {
+        Set<String> events = problem.eventsWithoutKey();
+        return !events.isEmpty()
+                && (eventsAreComplete || !problem.needsNewerEvent() || !Collections.disjoint(events, broughtEvents));
+    }
+
+    private List<ModelFinding> errors(Deployed deployed, Predicate<Problem> counts) {
         return ModelRules.check(deployed).stream()
-                .filter(problem -> problem.isError() && problem.missing() == null)
-                .filter(problem -> eventsAreComplete || !problem.needsNewerEvent())
+                .filter(Problem::isError)
+                .filter(counts)
                 .map(Problem::finding)
                 .filter(error -> !ignored.contains(error))
                 .toList();

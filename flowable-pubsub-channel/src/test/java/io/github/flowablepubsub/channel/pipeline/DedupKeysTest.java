@@ -2,7 +2,7 @@ package io.github.flowablepubsub.channel.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.channel.KeySource;
+import io.github.flowablepubsub.channel.DeduplicationKey;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Keys;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ class DedupKeysTest {
     }
 
     private static @Nullable String key(String word, ReadResult reading) {
-        return MessageKeys.dedupKey(reading, KeySource.parse(word), ATTRIBUTES);
+        return MessageKeys.dedupKey(reading, DeduplicationKey.parse(word, false), ATTRIBUTES, () -> "HASH");
     }
 
     @Test
@@ -70,6 +70,38 @@ class DedupKeysTest {
             assertThat(key("payload:orderId", reading)).isNull();
             assertThat(key("correlationKey", reading)).isNull();
         }
+    }
+
+    @Test
+    void aKeyOfSeveralFieldsNamesThem_andKeepsTheirValuesApart() {
+        assertThat(key("payload:part, orderId", event("t", "A-1", 3))).isEqualTo("t/done/orderId=A-1,part=3");
+        assertThat(key("payload:orderId,part", event("", "a,part=b", "c")))
+                .isNotEqualTo(key("payload:orderId,part", event("", "a", "b,part=c")));
+        assertThat(key("payload:orderId,part", event("", "A-1", null))).isNull();
+        assertThat(key("payload:orderId,orderId,", event("", "a,b", 3))).isEqualTo("done/a,b");
+    }
+
+    @Test
+    void aFieldWithACommaInItsNameIsOneField() {
+        EventPayloadInstance field = new EventPayloadInstanceImpl(new EventPayload("a,b", "string"), "1");
+        ReadResult reading =
+                new ReadResult.Events(List.of(new EventInstanceImpl("done", List.of(field), "")), null, null, null);
+
+        assertThat(key("payload:a,b", reading)).isEqualTo("done/1");
+    }
+
+    @Test
+    void equalContentForAnotherCorrelationKeyIsAnotherEvent() {
+        assertThat(key("content", event("t", "A-1", null))).isEqualTo("t/done/content HASH orderId=A-1");
+        assertThat(key("content", new ReadResult.UnknownEvent("e", ""))).isNull();
+    }
+
+    @Test
+    void theIdOfASendCountsBeforeACloudEventsIdWithKafkasPrefix() {
+        Map<String, String> both = Map.of("ce_source", "//bank", "ce_id", "1", MessageKeys.EVENT_ID, "7");
+
+        assertThat(MessageKeys.dedupKey(event("", "A-1", 3), DeduplicationKey.parse("auto", false), both, () -> ""))
+                .isEqualTo("done/flowable-event-id 7");
     }
 
     @Test
