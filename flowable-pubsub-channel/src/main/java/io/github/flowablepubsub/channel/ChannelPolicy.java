@@ -139,7 +139,7 @@ public record ChannelPolicy(
             @Property("Replaces onNoMatch for messages whose event has no definition.") OnNoMatch onUnknownEvent,
             @Property("Whether later messages of a key pass a parked one; not settable per event.")
                     LaterMessages laterMessages,
-            @Property("What becomes of a buffered message when a new instance uses its key again.")
+            @Property("What becomes of a message that may be meant for an instance that has ended.")
                     OnLeftover onLeftover) {
 
         /** Defaults {@code onUnknownEvent} to the value of {@code onNoMatch}. */
@@ -158,12 +158,15 @@ public record ChannelPolicy(
         WAIT
     }
 
-    /** What becomes of a buffered message that an earlier instance with the same key may have left over. */
+    /** What becomes of a message that an earlier instance with the same key may have left over. */
     public enum OnLeftover {
-        /** The message is parked when a new instance waits for it. */
+        /** The message is parked when a new instance waits for it, or when its alert is due. */
         @JsonProperty("park")
         PARK,
-        /** The new instance receives the message, as from a queue. */
+        /** The message is discarded instead. Its row stays, with the reason, for the deduplication window. */
+        @JsonProperty("discard")
+        DISCARD,
+        /** The message stays buffered, and the new instance receives it, as from a queue. */
         @JsonProperty("deliver")
         DELIVER
     }

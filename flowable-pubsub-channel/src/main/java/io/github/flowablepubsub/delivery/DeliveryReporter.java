@@ -176,7 +176,7 @@ public final class DeliveryReporter {
                     row.attemptNumber(),
                     detail,
                     reason == Reason.LEFTOVER
-                            ? "Discard it. Only if it is meant for the new instance, retry it"
+                            ? "Discard it, after a refund if it calls for one. Only if it is meant for a new instance, retry it"
                             : "Fix the cause, then retry it",
                     deadLetterJob ? "move its dead-letter job" : "with PubSubInboxService",
                     framesOfFirstFailure(row, change));

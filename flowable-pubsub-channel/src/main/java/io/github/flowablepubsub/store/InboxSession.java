@@ -101,6 +101,14 @@ public final class InboxSession {
         return session.getCustomMapper(CopyMapper.class);
     }
 
+    public LeftoverMapper leftovers() {
+        return session.getCustomMapper(LeftoverMapper.class);
+    }
+
+    public KeyHolderMapper keyHolders() {
+        return session.getCustomMapper(KeyHolderMapper.class);
+    }
+
     public VariableMapper variables() {
         return session.getCustomMapper(VariableMapper.class);
     }
@@ -314,11 +322,6 @@ public final class InboxSession {
     /** Restarts the backoff of the lane's polled messages. Requires the lane's lock. */
     public void restartBackoff(Lane lane) {
         inbox().restartBackoff(lane, elapsedMicros());
-    }
-
-    /** Runs {@link LeftoverMapper#neighbours}. */
-    public List<LeftoverMapper.Neighbour> neighbours(InboxRow row, String instance) {
-        return session.getCustomMapper(LeftoverMapper.class).neighbours(row, instance, elapsedMicros());
     }
 
     /** Returns the {@code nanoTime} of a command's first session, so that all of them agree on the transaction's age. */

@@ -114,6 +114,7 @@ public final class InboxTransactions {
                 InstanceMapper.class,
                 InstanceLockMapper.class,
                 LeftoverMapper.class,
+                KeyHolderMapper.class,
                 TimerMapper.class,
                 ProgressMapper.class,
                 DefinitionMapper.class,

@@ -21,7 +21,35 @@ public record Triggered(List<Receiver> receivers) {
 
     private static final Gson GSON = new Gson();
 
-    public record Receiver(String instance, @Nullable String activity) {}
+    /**
+     * An instance that got the message.
+     *
+     * @param definition the id of its process or case definition; null in the rows of earlier releases
+     * @param root its topmost caller, or itself; always itself in the rows of earlier releases
+     */
+    public record Receiver(
+            String instance,
+            @Nullable String activity,
+            @Nullable String definition,
+            String root,
+            @Nullable String rootDefinition) {
+
+        public static Receiver withoutCaller(String instance, @Nullable String activity, @Nullable String definition) {
+            return new Receiver(instance, activity, definition, instance, definition);
+        }
+
+        private static Receiver parse(String[] values) {
+            return values.length > 3
+                    ? new Receiver(values[0], values[1], values[2], values[3], values[4])
+                    : withoutCaller(values[0], values[1], values.length > 2 ? values[2] : null);
+        }
+
+        private List<@Nullable String> values() {
+            return root.equals(instance)
+                    ? Arrays.asList(instance, activity, definition)
+                    : Arrays.asList(instance, activity, definition, root, rootDefinition);
+        }
+    }
 
     public Triggered {
         receivers = receivers.stream().limit(MAX_RECEIVERS).toList();
@@ -32,21 +60,19 @@ public record Triggered(List<Receiver> receivers) {
             return NONE;
         }
         return new Triggered(Stream.of(GSON.fromJson(json, String[][].class))
-                .map(pair -> new Receiver(pair[0], pair[1]))
+                .map(Receiver::parse)
                 .toList());
     }
 
     /**
-     * Returns the JSON for the column {@code TRIGGERED_}: an array of [instance id, activity id] pairs. Returns null if
-     * there are no receivers.
+     * Returns the JSON for the column {@code TRIGGERED_}: an array of each receiver's components, without the root if
+     * it has no caller. Earlier releases read the first two. Returns null if there are no receivers.
      */
     public @Nullable String json() {
         if (receivers.isEmpty()) {
             return null;
         }
-        return GSON.toJson(receivers.stream()
-                .map(each -> Arrays.asList(each.instance(), each.activity()))
-                .toList());
+        return GSON.toJson(receivers.stream().map(Receiver::values).toList());
     }
 
     /**

@@ -9,24 +9,25 @@
 
     <!-- The third part finds a start message that has another correlation key, or none. -->
     <select id="neighbours" resultType="io.github.flowablepubsub.store.LeftoverMapper$Neighbour" flushCache="true">
-        <include refid="pubsub.select"/> n.ID_, n.CHANNEL_KEY_, n.EVENT_KEY_, n.TRIGGERED_,
+        <include refid="pubsub.select"/> n.ID_, case when n.REASON_ = 'LEFTOVER' then 1 else 0 end LEFTOVER_, n.TRIGGERED_,
             <include refid="pubsub.micros"><property name="column" value="n.PUBLISHED_AT_"/></include> PUBLISHED_AT_,
-            <include refid="pubsub.micros"><property name="column" value="n.NEXT_ATTEMPT_"/></include> DELIVERED_AT_,
-            <include refid="pubsub.micros"><property name="column" value="t.NOW_"/></include> NOW_
+            <include refid="pubsub.micros"><property name="column" value="n.NEXT_ATTEMPT_"/></include> DELIVERED_AT_
         from (
-            select * from (<include refid="rows"/> where CORRELATION_KEY_ = #{row.correlationKey} and ID_ &lt; #{row.id}
+            select * from (<include refid="rows"/> where CORRELATION_KEY_ = #{key} and ID_ &lt; #{row}
                 order by CORRELATION_KEY_ desc, ID_ desc limit 100) older
             union all
-            select * from (<include refid="rows"/> where CORRELATION_KEY_ = #{row.correlationKey} and ID_ > #{row.id}
+            select * from (<include refid="rows"/> where CORRELATION_KEY_ = #{key} and ID_ > #{row}
                 order by CORRELATION_KEY_ desc, ID_ desc limit 100) newer
+            <foreach collection="instances" item="instance" index="i">
             union all
-            select * from (<include refid="rows"/> where INSTANCE_ID_ = #{instance} limit 100) own) n
-        join (select TENANT_ID_, <include refid="pubsub.statementTime"/> NOW_
-            from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{row.id}) t on t.TENANT_ID_ = n.TENANT_ID_
+            select * from (<include refid="rows"/> where INSTANCE_ID_ = #{instance} limit 100) own_${i}
+            </foreach>) n
+        join (select TENANT_ID_, CHANNEL_KEY_, EVENT_KEY_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{row}) t
+            on t.TENANT_ID_ = n.TENANT_ID_
         where n.EVENT_KEY_ is not null and n.NEXT_ATTEMPT_ is not null
-            and (n.STATE_ = 'DONE' and n.TRIGGERED_ is not null
-                or n.REASON_ = 'LEFTOVER' and n.EVENT_KEY_ = #{row.eventKey,jdbcType=VARCHAR} and n.CHANNEL_KEY_ = #{row.channelKey})
-        order by n.NEXT_ATTEMPT_
+            and (n.STATE_ = 'DONE' and n.REASON_ is null
+                or n.REASON_ = 'LEFTOVER' and n.EVENT_KEY_ = t.EVENT_KEY_ and n.CHANNEL_KEY_ = t.CHANNEL_KEY_)
+        order by n.NEXT_ATTEMPT_ desc
     </select>
 
 </mapper>

@@ -124,7 +124,8 @@ interface LaneContract {
                 .sql("update FLW_PUBSUB_INBOX set REASON_ = 'IN_WORK', LAST_ERROR_ = 'earlier', FINISHED_BY_ = 'anna',"
                         + " EXPIRES_AT_ = RECEIVED_AT_, FAILED_SINCE_ = RECEIVED_AT_, WAITING_SINCE_ = RECEIVED_AT_,"
                         + " ALARMED_AT_ = RECEIVED_AT_ where CHANNEL_KEY_ = '" + channel.key() + "'");
-        Triggered triggered = new Triggered(List.of(new Triggered.Receiver("instance", "activity")));
+        Triggered triggered =
+                new Triggered(List.of(Triggered.Receiver.withoutCaller("instance", "activity", "definition")));
         InboxRow row = fixture().head(channel, "marked");
         Function<InboxSession, Integer> mark = session -> session.inbox().markDelivered(row.seen(), 1, triggered, 0);
 

@@ -132,7 +132,8 @@ final class PathStatements {
         calls.put("backoffRestart", () -> inbox.backoffRestart(row.lane()));
         calls.put("delivered", () -> inbox.delivered(row));
         calls.put("expired", () -> inbox.expired(row));
-        calls.put("neighbours", () -> sql.getMapper(LeftoverMapper.class).neighbours(row, "instance", 0));
+        calls.put("neighbours", () -> sql.getMapper(LeftoverMapper.class)
+                .neighbours(row.id(), String.valueOf(row.correlationKey()), List.of("instance", "root")));
         calls.put("openFrom", () -> inbox.openFrom(row, BATCH));
         calls.put("openFrom, busy", () -> inbox.openFrom(busy, BATCH));
         calls.put("hold", () -> inbox.hold(backlog.ids(Kind.BUSY)));

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.delivery.correlation;
 
+import io.github.flowablepubsub.store.Triggered;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -24,62 +26,99 @@ final class Callers {
      */
     record Callback(@Nullable String type, @Nullable String id) {}
 
+    /** The facts of a root instance. Only the id is known of one that has ended. */
+    record Root(
+            String id,
+            @Nullable String definition,
+            @Nullable Date began,
+            @Nullable String businessKey,
+            @Nullable String tenant) {
+
+        static Root ended(String id) {
+            return new Root(id, null, null, null, null);
+        }
+    }
+
+    /** An instance with the id of its definition, and its root, which is the instance itself if it has no caller. */
+    record Hierarchy(String instance, @Nullable String definition, Root root) {
+
+        Triggered.Receiver triggeredAt(@Nullable String activity) {
+            return new Triggered.Receiver(instance, activity, definition, root.id(), root.definition());
+        }
+    }
+
     private final Receivers receivers;
-    private final Map<String, String> known = new HashMap<>();
+    private final Map<String, Hierarchy> known = new HashMap<>();
 
     Callers(Receivers receivers) {
         this.receivers = receivers;
     }
 
-    /**
-     * Returns the id of the root instance in a receiver's call hierarchy, which is the receiver's own instance if there
-     * is no caller.
-     */
+    /** Returns the id of the root instance in a receiver's call hierarchy. */
     String topmost(EventSubscription receiver) {
-        return known.computeIfAbsent(
-                Objects.requireNonNull(Receivers.instance(receiver)),
-                instance -> Receivers.isCase(receiver) ? ofCase(instance) : ofProcess(instance, receiver));
+        return of(receiver).root().id();
     }
 
     /** Returns the id of the root instance in a process instance's call hierarchy; the given id if it has ended. */
     String topmostOfProcess(String instance) {
-        return Objects.requireNonNullElse(ofExecution(receivers.findExecution(instance)), instance);
+        return ofProcess(instance).root().id();
     }
 
-    private String ofProcess(String instance, EventSubscription receiver) {
-        // The execution is null if it has ended since the search for receivers.
-        ExecutionEntity waiting = receivers.waitingExecution(receiver);
-        return Objects.requireNonNullElse(
-                ofExecution(waiting == null ? receivers.findExecution(instance) : waiting), instance);
+    /** Returns the call hierarchy of a receiver that is no start event. */
+    Hierarchy of(EventSubscription receiver) {
+        return known.computeIfAbsent(Objects.requireNonNull(Receivers.instance(receiver)), instance -> {
+            if (Receivers.isCase(receiver)) {
+                Root own = receivers.cases().asRoot(instance);
+                return new Hierarchy(instance, own.definition(), ofCase(own));
+            }
+            // The execution is null if it has ended since the search for receivers.
+            ExecutionEntity waiting = receivers.waitingExecution(receiver);
+            return hierarchy(instance, waiting == null ? receivers.findExecution(instance) : waiting);
+        });
     }
 
-    private String ofCase(String caseInstance) {
-        return Objects.requireNonNullElse(ofCallback(receivers.cases().callback(caseInstance)), caseInstance);
+    Hierarchy ofProcess(String instance) {
+        return known.computeIfAbsent(instance, id -> hierarchy(id, receivers.findExecution(id)));
     }
 
-    private @Nullable String ofExecution(@Nullable ExecutionEntity execution) {
-        if (execution == null) {
-            return null;
-        }
+    private Hierarchy hierarchy(String instance, @Nullable ExecutionEntity execution) {
+        return execution == null
+                ? new Hierarchy(instance, null, Root.ended(instance))
+                : new Hierarchy(instance, execution.getProcessDefinitionId(), ofExecution(execution));
+    }
+
+    private Root ofCase(Root own) {
+        return Objects.requireNonNullElse(ofCallback(receivers.cases().callback(own.id())), own);
+    }
+
+    private Root ofExecution(ExecutionEntity execution) {
         String rootId =
                 Objects.requireNonNullElse(execution.getRootProcessInstanceId(), execution.getProcessInstanceId());
         ExecutionEntity root = receivers.findExecution(rootId);
-        return root == null
-                ? rootId
-                : Objects.requireNonNullElse(
-                        ofCallback(new Callback(root.getCallbackType(), root.getCallbackId())), rootId);
+        if (root == null) {
+            return Root.ended(rootId);
+        }
+        return Objects.requireNonNullElse(
+                ofCallback(new Callback(root.getCallbackType(), root.getCallbackId())),
+                new Root(
+                        rootId,
+                        root.getProcessDefinitionId(),
+                        root.getStartTime(),
+                        root.getBusinessKey(),
+                        root.getTenantId()));
     }
 
-    /** Follows Flowable's callback up the call hierarchy, and returns the root instance's id; null without a caller. */
-    private @Nullable String ofCallback(Callback callback) {
+    /** Follows Flowable's callback up the call hierarchy, and returns the root instance; null without a caller. */
+    private @Nullable Root ofCallback(Callback callback) {
         String type = callback.type();
         String id = callback.id();
         if (id != null && PROCESS_CALLS_CASE.equals(type)) {
-            return ofExecution(receivers.findExecution(id));
+            ExecutionEntity caller = receivers.findExecution(id);
+            return caller == null ? null : ofExecution(caller);
         }
         boolean byCase = CASE_CALLS_CASE.equals(type) || CASE_CALLS_PROCESS.equals(type);
         String caller =
                 id != null && byCase && receivers.hasCases() ? receivers.cases().caseInstanceOf(id) : null;
-        return caller == null ? null : ofCase(caller);
+        return caller == null ? null : ofCase(receivers.cases().asRoot(caller));
     }
 }

@@ -9,6 +9,7 @@ import io.github.flowablepubsub.store.Triggered;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.flowable.cmmn.api.repository.CaseDefinition;
 import org.flowable.cmmn.api.runtime.CaseInstance;
@@ -21,6 +22,7 @@ import org.flowable.cmmn.engine.impl.persistence.entity.CaseInstanceEntity;
 import org.flowable.cmmn.engine.impl.persistence.entity.PlanItemInstanceEntity;
 import org.flowable.cmmn.engine.impl.repository.CaseDefinitionUtil;
 import org.flowable.cmmn.model.Case;
+import org.flowable.cmmn.model.ChildTask;
 import org.flowable.cmmn.model.EventListener;
 import org.flowable.cmmn.model.GenericEventListener;
 import org.flowable.common.engine.api.constant.ReferenceTypes;
@@ -57,11 +59,23 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
                 : new Callers.Callback(instance.getCallbackType(), instance.getCallbackId());
     }
 
-    @Nullable
-    String businessKey(String caseInstanceId) {
+    /** Returns the facts of a case instance, whether or not it has a caller. */
+    Callers.Root asRoot(String caseInstanceId) {
         CaseInstanceEntity instance =
                 cmmnEngineConfiguration.getCaseInstanceEntityManager().findById(caseInstanceId);
-        return instance == null ? null : instance.getBusinessKey();
+        return instance == null
+                ? Callers.Root.ended(caseInstanceId)
+                : new Callers.Root(
+                        caseInstanceId,
+                        instance.getCaseDefinitionId(),
+                        instance.getStartTime(),
+                        instance.getBusinessKey(),
+                        instance.getTenantId());
+    }
+
+    @Nullable
+    String businessKey(String caseInstanceId) {
+        return asRoot(caseInstanceId).businessKey();
     }
 
     /** Returns the case definition id of a plan item instance; null if the plan item instance has just ended. */
@@ -161,6 +175,16 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
         return Cmmn.listeners(CaseDefinitionUtil.getCase(caseDefinitionId)).map(GenericEventListener::getEventType);
     }
 
+    /** Returns whether a case may await an event, itself or in what it calls; also if its model can't be read. */
+    static boolean mayAwait(String caseDefinitionId, Predicate<@Nullable String> isEvent) {
+        return StoredCases.model(caseDefinitionId)
+                .map(model -> Cmmn.items(model, ChildTask.class).findAny().isPresent()
+                        || Cmmn.listeners(model)
+                                .map(GenericEventListener::getEventType)
+                                .anyMatch(isEvent))
+                .orElse(true);
+    }
+
     /**
      * Reports the end of a case that a unique start created, so that a waiting message with the same correlation key
      * can start a new case.
@@ -175,17 +199,17 @@ final class CmmnReceivers extends CmmnEventRegistryEventConsumer {
         }
     }
 
-    static List<Triggered.Receiver> triggered(EventSubscription subscription, EntityCache entities) {
+    static List<Triggered.Receiver> triggered(EventSubscription subscription, EntityCache entities, Callers callers) {
         if (subscription.getSubScopeId() != null) {
             PlanItemInstanceEntity item =
                     entities.findInCache(PlanItemInstanceEntity.class, subscription.getSubScopeId());
-            return List.of(new Triggered.Receiver(
-                    subscription.getScopeId(), item == null ? null : item.getPlanItemDefinitionId()));
+            return List.of(callers.of(subscription).triggeredAt(item == null ? null : item.getPlanItemDefinitionId()));
         }
         return entities.findInCache(CaseInstanceEntity.class).stream()
                 .filter(instance -> instance.isInserted()
                         && subscription.getScopeDefinitionId().equals(instance.getCaseDefinitionId()))
-                .map(instance -> new Triggered.Receiver(instance.getId(), null))
+                .map(instance ->
+                        Triggered.Receiver.withoutCaller(instance.getId(), null, instance.getCaseDefinitionId()))
                 .toList();
     }
 }

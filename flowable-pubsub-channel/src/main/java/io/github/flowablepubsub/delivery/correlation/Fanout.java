@@ -97,7 +97,7 @@ final class Fanout {
             lastEvent = event;
             if (target.route().deliver(target.to())) {
                 delivered = true;
-                triggered.addAll(TriggeredReceivers.of(target.to()));
+                triggered.addAll(TriggeredReceivers.of(target.to(), locks.callers()));
             }
         }
         UnlockedBranches.check(locks);

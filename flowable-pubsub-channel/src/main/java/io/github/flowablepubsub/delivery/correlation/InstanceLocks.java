@@ -112,6 +112,11 @@ public final class InstanceLocks implements AutoCloseable {
         return new InstanceBusyException(Collections.min(locked), /* onOtherNode= */ true);
     }
 
+    /** Knows the call hierarchy of each locked receiver without a further query. */
+    Callers callers() {
+        return callers;
+    }
+
     Audience audience() {
         return audience;
     }

@@ -190,7 +190,7 @@ final class LookupCorrelation implements Correlation {
             answer.calls().act(delivery.action(), afterCall);
         }
         return new Outcome.Delivered(new Triggered(instances(answer.deliveries()).stream()
-                .map(instance -> new Triggered.Receiver(instance, null))
+                .map(instance -> locks.callers().ofProcess(instance).triggeredAt(null))
                 .toList()));
     }
 

@@ -61,7 +61,8 @@ public final class ManualDelivery {
             UnlockedBranches.check(locks);
             return search.appConsumers().handle(route.event);
         });
-        return RowChange.delivered(new Triggered(TriggeredReceivers.of(to))).withNote(parsed.note());
+        return RowChange.delivered(new Triggered(TriggeredReceivers.of(to, locks.callers())))
+                .withNote(parsed.note());
     }
 
     private static void refuse(@Nullable Undelivered objection, String receiver) {

@@ -9,25 +9,26 @@ import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.eventsubscription.api.EventSubscription;
 
 /**
- * Identifies the instances that a delivery has just triggered or started. It reads only the entity cache, and runs no
- * SQL.
+ * Identifies the instances that a delivery has just triggered or started. It reads only the entity cache and the
+ * callers that the delivery has locked, and runs no SQL.
  */
 final class TriggeredReceivers {
     private TriggeredReceivers() {}
 
-    static List<Triggered.Receiver> of(EventSubscription subscription) {
+    static List<Triggered.Receiver> of(EventSubscription subscription, Callers callers) {
         EntityCache entities = CommandContextUtil.getEntityCache(Context.getCommandContext());
         if (Receivers.isCase(subscription)) {
-            return CmmnReceivers.triggered(subscription, entities);
+            return CmmnReceivers.triggered(subscription, entities, callers);
         }
         String activity = subscription.getActivityId();
         if (subscription.getProcessInstanceId() != null) {
-            return List.of(new Triggered.Receiver(subscription.getProcessInstanceId(), activity));
+            return List.of(callers.of(subscription).triggeredAt(activity));
         }
         return entities.findInCache(ExecutionEntity.class).stream()
                 .filter(execution -> execution.isInserted() && execution.isProcessInstanceType())
                 .filter(instance -> subscription.getProcessDefinitionId().equals(instance.getProcessDefinitionId()))
-                .map(instance -> new Triggered.Receiver(instance.getId(), activity))
+                .map(instance ->
+                        Triggered.Receiver.withoutCaller(instance.getId(), activity, instance.getProcessDefinitionId()))
                 .toList();
     }
 }

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.operations.instances;
 import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.delivery.correlation.KeyParts;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.model.definitions.LatestDefinitions;
 import io.github.flowablepubsub.model.definitions.StoredEvents;
@@ -55,42 +56,19 @@ public final class InstanceKeys {
      * or as {@code a=1,b=2}.
      */
     public List<String> subscribers(String key, int limit) {
-        List<String> hashes = hashes(key, parameters);
+        List<String> hashes = KeyParts.hashes(key, parameters);
         return hashes.isEmpty() ? List.of() : mapper.subscribers(hashes, limit);
     }
 
     /** Returns the given correlation keys for which an instance has an event subscription. */
     public List<String> subscribed(Collection<String> keys) {
         Map<String, String> keysByHash = new HashMap<>();
-        keys.forEach(key -> hashes(key, parameters).forEach(hash -> keysByHash.put(hash, key)));
+        keys.forEach(key -> KeyParts.hashes(key, parameters).forEach(hash -> keysByHash.put(hash, key)));
         List<String> subscribed = new ArrayList<>();
         for (List<String> hashes : Iterables.partition(keysByHash.keySet(), HASHES_PER_QUERY)) {
             mapper.subscribedConfigurations(hashes).forEach(hash -> subscribed.add(keysByHash.get(hash)));
         }
         return subscribed;
-    }
-
-    /**
-     * Returns the hashes under which an event subscription may store a correlation key. Each parameter name gives one
-     * hash, with the key as that parameter's value. A key of the form {@code a=1,b=2} also gives the hash of these
-     * pairs.
-     */
-    public static List<String> hashes(String key, Set<String> parameters) {
-        List<Map<String, Object>> readings = new ArrayList<>();
-        parameters.forEach(name -> readings.add(Map.of(name, key)));
-        Map<String, Object> composite = new HashMap<>();
-        for (String part : key.split(",", -1)) {
-            String[] pair = part.split("=", 2);
-            if (pair.length == 2) {
-                composite.put(pair[0], pair[1]);
-            }
-        }
-        if (!composite.isEmpty()) {
-            readings.add(composite);
-        }
-        return readings.stream()
-                .map(CommandContextUtil.getEventRegistry()::generateKey)
-                .toList();
     }
 
     /** Returns the values of correlation variables that equal the key, ignoring case. */

@@ -3,13 +3,13 @@ package io.github.flowablepubsub.operations.timeline;
 import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.delivery.correlation.KeyParts;
 import io.github.flowablepubsub.delivery.correlation.NullKeys;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.instances.Expectation;
-import io.github.flowablepubsub.operations.instances.InstanceKeys;
 import io.github.flowablepubsub.operations.instances.WaitQuery;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.Cutoff;
@@ -98,7 +98,7 @@ public final class SimilarKeys {
                 .flatMap(Set::stream)
                 .collect(Collectors.toSet());
         Map<String, String> keysByHash = new HashMap<>();
-        keys.forEach(key -> InstanceKeys.hashes(key, single).forEach(hash -> keysByHash.put(hash, key)));
+        keys.forEach(key -> KeyParts.hashes(key, single).forEach(hash -> keysByHash.put(hash, key)));
         return keysByHash;
     }
 

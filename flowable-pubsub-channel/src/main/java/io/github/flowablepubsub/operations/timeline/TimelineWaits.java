@@ -5,6 +5,7 @@ import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.delivery.correlation.KeyParts;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
@@ -12,7 +13,6 @@ import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.instances.Expectation;
-import io.github.flowablepubsub.operations.instances.InstanceKeys;
 import io.github.flowablepubsub.operations.instances.WaitQuery;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.WaitRow;
@@ -87,7 +87,7 @@ final class TimelineWaits {
                         .filter(Objects::nonNull)
                         .forEach(keys::add);
                 for (String key : keys) {
-                    InstanceKeys.hashes(Keys.original(key), parameters).forEach(hash -> keysByHash.put(hash, key));
+                    KeyParts.hashes(Keys.original(key), parameters).forEach(hash -> keysByHash.put(hash, key));
                 }
             }
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.channel.ChannelRegistry;
+import io.github.flowablepubsub.delivery.correlation.KeyParts;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.MessageState;
@@ -270,7 +271,7 @@ class SearchLimitsTest {
 
     private String hash(String key) {
         return transactions.call(
-                session -> InstanceKeys.hashes(key, Set.of("auftragId")).get(0));
+                session -> KeyParts.hashes(key, Set.of("auftragId")).get(0));
     }
 
     /** Returns an SQL expression that gives each new row the next of these values. */
