@@ -4,6 +4,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.NewMessage;
+import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.store.MessageStore;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -29,6 +30,11 @@ final class Messages {
 
     private Messages() {}
 
+    /** Returns attributes that no other message has, so that an order's next message is no suspected resend. */
+    static Map<String, String> newEvent() {
+        return Map.of("serial", Long.toString(IDS.incrementAndGet()));
+    }
+
     /** Returns the order's completion message, with a later publish time than all previous messages. */
     static NewMessage completion(String order) {
         long id = IDS.incrementAndGet();
@@ -40,7 +46,7 @@ final class Messages {
                 Models.EVENT_KEY,
                 order,
                 order,
-                InboxContent.of(body, Map.of()),
+                InboxContent.of(body, newEvent()),
                 Keys.sha256(body),
                 null,
                 START.plusNanos(1000 * id),

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.bench;
 import com.zaxxer.hikari.HikariDataSource;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubSettings;
+import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -87,7 +88,7 @@ final class Scenario implements AutoCloseable {
     void publish(String order) {
         delivered.remove(order);
         published.put(order, System.nanoTime());
-        pubsub.publish(Models.CHANNEL, Models.completion(order));
+        pubsub.publish(Models.CHANNEL, Models.completion(order), Messages.newEvent());
     }
 
     void delivered(String order) {

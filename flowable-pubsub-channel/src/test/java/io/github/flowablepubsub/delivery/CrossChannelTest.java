@@ -138,7 +138,7 @@ public class CrossChannelTest {
                     .channel("others", "{}");
             lab.startOrder("order-fulfilment", "w1");
             for (int i = 0; i < 5; i++) {
-                lab.publish("starts", "{\"auftragId\": \"slow\"}");
+                lab.publishNew("starts", "{\"auftragId\": \"slow\"}");
             }
             ledger.begun.await();
             try {

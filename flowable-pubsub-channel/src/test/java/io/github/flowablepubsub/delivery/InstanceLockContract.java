@@ -177,7 +177,7 @@ abstract class InstanceLockContract {
     }
 
     private String publish(String channel, String event, String key, String text) {
-        return lab.publish(channel, Bpmn.body(event, key, text));
+        return lab.publishNew(channel, Bpmn.body(event, key, text));
     }
 
     private void holdInSlowStep(String order, String key) {

@@ -135,7 +135,7 @@ class OrderingTest {
     }
 
     private String publish(String channel, String event, String order, String text) {
-        return lab.publish(
+        return lab.publishNew(
                 channel, "{\"type\": \"%s\", \"auftragId\": \"%s\", \"text\": \"%s\"}".formatted(event, order, text));
     }
 

@@ -185,12 +185,12 @@ final class PolicyLab implements AutoCloseable {
         }
 
         String publish(String event, String auftragId) {
-            return lab.publish(channel, body(event, auftragId));
+            return lab.publishNew(channel, body(event, auftragId));
         }
 
         String completed(String orderingKey, String auftragId) {
             return lab.server.publish(
-                    channel, ByteString.copyFromUtf8(body(COMPLETED, auftragId)), Map.of(), orderingKey);
+                    channel, ByteString.copyFromUtf8(body(COMPLETED, auftragId)), Models.newEvent(), orderingKey);
         }
 
         String raw(String body) {

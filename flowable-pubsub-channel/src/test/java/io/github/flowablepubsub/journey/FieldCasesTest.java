@@ -144,7 +144,7 @@ class FieldCasesTest {
                 Statement lock = elsewhere.createStatement()) {
             elsewhere.setAutoCommit(false);
             lock.execute("select ORDER_KEY_ from FLW_PUBSUB_LANE where ORDER_KEY_ like 'unique@%' for update");
-            id = lab.publish("inbound", "{\"auftragId\": \"l1\"}");
+            id = lab.publishNew("inbound", "{\"auftragId\": \"l1\"}");
             Lab.eventually(
                     "tried again",
                     () -> lab.inbox

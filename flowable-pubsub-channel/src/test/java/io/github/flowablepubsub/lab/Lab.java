@@ -163,9 +163,14 @@ public final class Lab implements AutoCloseable {
         return server.publish(topic, body, attributes, "");
     }
 
-    /** Publishes an {@code orderCompleted} message, and waits until the message's inbox row is in the given state. */
+    /** Publishes a separate event, even if an earlier one has the same body. */
+    public String publishNew(String topic, String body) {
+        return server.publish(topic, body, Models.newEvent());
+    }
+
+    /** Publishes a new {@code orderCompleted} event, and waits until the message's inbox row is in the given state. */
     public InboxTable.Row complete(String topic, String auftragId, String state) {
-        return inbox.messageInState(publish(topic, Models.completion(auftragId, 7)), state);
+        return inbox.messageInState(publishNew(topic, Models.completion(auftragId, 7)), state);
     }
 
     /** Waits until the message is delivered, and checks that no rows for it remain in {@code FLW_PUBSUB_MATCH_KEY}. */

@@ -3,6 +3,8 @@ package io.github.flowablepubsub.lab;
 import io.github.flowablepubsub.channel.BodyLimits;
 import io.github.flowablepubsub.channel.ByteSize;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Channel, event and process files for a small order process. */
 public final class Models {
@@ -23,6 +25,13 @@ public final class Models {
                {"name": "auftragId", "type": "string", "correlationParameter": true},
                {"name": "completedItems", "type": "integer"}]}
             """;
+
+    private static final AtomicLong EVENTS = new AtomicLong();
+
+    /** Returns attributes that no other message has. Without them, an equal body counts as a resend. */
+    public static Map<String, String> newEvent() {
+        return Map.of("serial", Long.toString(EVENTS.incrementAndGet()));
+    }
 
     public static String channel(String subscription) {
         return channel(subscription, "{}");

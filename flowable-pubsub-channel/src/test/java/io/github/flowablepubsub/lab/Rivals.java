@@ -92,7 +92,7 @@ public final class Rivals {
 
     /** Publishes a message for an order, and returns its id. */
     public String publish(String channel, String order) {
-        return lab.publish(channel, "{\"auftragId\": \"" + order + "\"}");
+        return lab.publishNew(channel, "{\"auftragId\": \"" + order + "\"}");
     }
 
     /** Publishes a message on a paused channel, and returns its row. */

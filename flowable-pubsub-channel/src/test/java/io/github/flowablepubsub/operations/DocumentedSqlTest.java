@@ -130,6 +130,6 @@ class DocumentedSqlTest {
     }
 
     private static InboxTable.Row row(Lab lab, String state, String order) {
-        return lab.inbox.messageInState(lab.publish(CHANNEL, Models.completion(order, 1)), state);
+        return lab.inbox.messageInState(lab.publishNew(CHANNEL, Models.completion(order, 1)), state);
     }
 }

@@ -43,7 +43,7 @@ class ExplainTest {
 
     private InboxTable.Row publish(String channel, String event, String order, String state) {
         return lab.inbox.messageInState(
-                lab.publish(channel, "{\"type\": \"%s\", \"auftragId\": \"%s\"}".formatted(event, order)), state);
+                lab.publishNew(channel, "{\"type\": \"%s\", \"auftragId\": \"%s\"}".formatted(event, order)), state);
     }
 
     private String explain(InboxTable.Row row) {

@@ -87,7 +87,7 @@ class OperatorTest {
     }
 
     private InboxTable.Row inState(String channel, String order, String state) {
-        return lab.inbox.messageInState(lab.publish(channel, Models.completion(order, 4711)), state);
+        return lab.inbox.messageInState(lab.publishNew(channel, Models.completion(order, 4711)), state);
     }
 
     private Seen seen(long row) {

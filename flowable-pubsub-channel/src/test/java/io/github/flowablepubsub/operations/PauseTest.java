@@ -89,7 +89,8 @@ class PauseTest {
         try (BillingLab lab = new BillingLab()) {
             lab.channel("orders", "{" + EXPIRING + "}");
 
-            IntStream.range(0, 30).forEach(i -> lab.publish("orders", "paid", "A-1"));
+            IntStream.range(0, 30)
+                    .forEach(i -> lab.server.publish("orders", BillingLab.body("paid", "A-1", "instalment " + i)));
 
             // If each of the 30 messages restarted its 2-second time to live, this wait would time out.
             soon().until(() -> lab.database.rows("DISCARDED") == 30);

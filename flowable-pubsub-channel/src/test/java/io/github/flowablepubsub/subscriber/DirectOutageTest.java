@@ -99,7 +99,7 @@ class DirectOutageTest {
     }
 
     private String publish(String order) {
-        return server.publish("replies", Models.completion(order, 1), Map.of());
+        return server.publish("replies", Models.completion(order, 1), Models.newEvent());
     }
 
     private long tasks() {

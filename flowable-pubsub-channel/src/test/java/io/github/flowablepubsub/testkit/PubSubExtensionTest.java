@@ -53,7 +53,7 @@ class PubSubExtensionTest {
     }
 
     private static String publish() {
-        return pubSub.server().publish("orders", Models.completion("4711", 1));
+        return pubSub.server().publish("orders", Models.completion("4711", 1), Models.newEvent());
     }
 
     @RepeatedTest(2)

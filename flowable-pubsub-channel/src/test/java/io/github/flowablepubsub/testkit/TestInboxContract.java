@@ -129,7 +129,7 @@ abstract class TestInboxContract {
     }
 
     private String publish(String order) {
-        return lab.publish("orders", Models.completion(order, 1));
+        return lab.publishNew("orders", Models.completion(order, 1));
     }
 
     private void awaitRunningJob() {

@@ -94,7 +94,9 @@ class CaseListenersTest {
 
     private String publish(String topic, String event, String order) {
         return lab.server.publish(
-                topic, "{\"type\": \"%s\", \"auftragId\": \"%s\", \"text\": \"yes\"}".formatted(event, order));
+                topic,
+                "{\"type\": \"%s\", \"auftragId\": \"%s\", \"text\": \"yes\"}".formatted(event, order),
+                Models.newEvent());
     }
 
     private void deliverBothAtOnce(String order) {

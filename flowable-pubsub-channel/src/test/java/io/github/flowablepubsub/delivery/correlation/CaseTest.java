@@ -151,7 +151,7 @@ public class CaseTest {
                 .publish(
                         channel,
                         "{\"type\": \"%s\", \"auftragId\": \"%s\", \"text\": \"good\"}".formatted(event, auftragId),
-                        Map.of());
+                        Models.newEvent());
     }
 
     private String publish(String event, String auftragId) {

@@ -561,7 +561,7 @@ abstract class LookupContract {
 
     private String publish(String event, String order) {
         // The tests share their keys, so a retried message would be a copy of an earlier test's.
-        return lab.publish(
+        return lab.publishNew(
                 name, "{\"type\": \"%s\", \"auftragId\": \"%s\", \"test\": \"%s\"}".formatted(event, order, name));
     }
 

@@ -45,7 +45,7 @@ class ReceiversTest {
     }
 
     private String publish(String event, String auftragId) {
-        return lab.publish("types", "{\"type\": \"%s\", \"auftragId\": \"%s\"}".formatted(event, auftragId));
+        return lab.publishNew("types", "{\"type\": \"%s\", \"auftragId\": \"%s\"}".formatted(event, auftragId));
     }
 
     private InboxTable.Row done(String messageId) {

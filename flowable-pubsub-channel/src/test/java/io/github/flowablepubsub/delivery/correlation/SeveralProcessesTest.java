@@ -25,7 +25,7 @@ class SeveralProcessesTest {
             lab.channel("orders", "{}");
 
             for (int i = 0; i < 34; i++) {
-                lab.publish("orders", "ordered", "A-" + i % 17);
+                lab.server.publish("orders", BillingLab.body("ordered", "A-" + i % 17, "order " + i));
             }
 
             BillingLab.soon().until(() -> lab.done("orders") == 34);

@@ -94,7 +94,7 @@ class TenantTest {
 
         String publish(String topic, String tenant, String auftragId) {
             String body = "{\"tenant\": \"%s\", \"auftragId\": \"%s\"}".formatted(tenant, auftragId);
-            return server.publish(topic, body, Map.of());
+            return server.publish(topic, body, Models.newEvent());
         }
 
         long tasks(String instance) {

@@ -184,7 +184,8 @@ class DoubleSubscriptionTest {
     void aLoopThatWaitsAgainIsNotReported() {
         String instance = lab.startOrder("loop", "loop");
         for (int i = 0; i < 3; i++) {
-            lab.inbox.messageInState(lab.publish("doubled", "{\"type\": \"order\", \"auftragId\": \"loop\"}"), "DONE");
+            lab.inbox.messageInState(
+                    lab.publishNew("doubled", "{\"type\": \"order\", \"auftragId\": \"loop\"}"), "DONE");
         }
         awaitAllChecked("after-loop");
         assertThat(of(instance)).isEmpty();

@@ -84,7 +84,7 @@ abstract class OrdersContract
 
     private InboxMessage publish(String channel, String order, String state) {
         return inbox.get(lab.inbox
-                        .messageInState(lab.publish(channel, Models.completion(order, 1)), state)
+                        .messageInState(lab.publishNew(channel, Models.completion(order, 1)), state)
                         .id())
                 .orElseThrow();
     }

@@ -214,7 +214,7 @@ class StallAlertsTest {
             }
             case NO_MATCH -> receive("", "paid", "{'auftragId': '1'}");
             case NO_EVENT_DEFINITION -> receive("", "unknown", "{}");
-            case HELD_BACK -> receive("", "paid", "{'auftragId': '1'}", "{'auftragId': '1'}");
+            case HELD_BACK -> receive("", "paid", "{'auftragId': '1'}", "{'auftragId': '1', 'text': 'second'}");
             case YIELDING -> cancelBehindAFailingPayment();
             case SUSPENDED -> {
                 app.engine.getRuntimeService().suspendProcessInstanceById(app.order(WAIT));
@@ -253,7 +253,7 @@ class StallAlertsTest {
             }
             case LEFTOVER -> {
                 app.order(WAIT);
-                receive("", "paid", "{'auftragId': '1'}", "{'auftragId': '1'}");
+                receive("", "paid", "{'auftragId': '1'}", "{'auftragId': '1', 'text': 'second'}");
                 app.awaitRow("STATE_ = 'WAITING'");
                 app.start("1");
             }
