@@ -9,6 +9,7 @@ import io.github.flowablepubsub.delivery.correlation.LostRaceException;
 import io.github.flowablepubsub.delivery.correlation.OlderLookupFailedException;
 import io.github.flowablepubsub.delivery.correlation.Outcome;
 import io.github.flowablepubsub.delivery.correlation.PendingMessage;
+import io.github.flowablepubsub.delivery.correlation.SuspectedCopies;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -18,6 +19,7 @@ import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.OlderMessage;
 import io.github.flowablepubsub.store.RowChange;
+import io.github.flowablepubsub.store.Suspicion;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -177,6 +179,7 @@ final class ClaimedMessage {
 
     /**
      * Computes the inbox row's update for a delivery outcome, from the message's time to live and the channel's policy.
+     * Records on the row whether an undelivered message is a suspected copy.
      */
     RowChange decide(InboxSession session, Outcome outcome) {
         Expiry expiry = new Expiry(session, row, channel);
@@ -188,9 +191,20 @@ final class ClaimedMessage {
                 expiry.timeToLive(),
                 ThreadLocalRandom.current().nextDouble(),
                 () -> correlator.queries().diagnose(session, channel, row),
-                () -> session.inbox().backoffRestart(row.lane()));
+                () -> session.inbox().backoffRestart(row.lane()),
+                outcome instanceof Outcome.Undelivered undelivered ? suspect(session, undelivered.reason()) : null);
         RowChange change = Decision.decide(outcome, facts, channel.config().policy(row.eventKey()));
         return change.withNote(parsed == null ? null : parsed.parsed().note());
+    }
+
+    /** Returns the row of which the message is a suspected resend, or null. */
+    private @Nullable Long suspect(InboxSession session, Reason reason) {
+        if (reason == Reason.YIELDING || reason == Reason.INFRASTRUCTURE_FAILED) {
+            return null; // the row stays open, and keeps its place
+        }
+        Suspicion suspicion = SuspectedCopies.judge(session, row, channel.config());
+        suspicion.record(session);
+        return suspicion.original();
     }
 
     /**

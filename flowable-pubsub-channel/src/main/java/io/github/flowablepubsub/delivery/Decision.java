@@ -17,6 +17,7 @@ import io.github.flowablepubsub.store.MatchKeys;
 import io.github.flowablepubsub.store.OlderMessage;
 import io.github.flowablepubsub.store.RowChange;
 import io.github.flowablepubsub.store.RowChange.WaitTimes;
+import io.github.flowablepubsub.store.Suspicion;
 import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.DurationText;
 import java.time.Duration;
@@ -56,6 +57,7 @@ public final class Decision {
      * @param diagnosis explains why the message has no receiver; called only when its time to live has ended
      * @param backoffRestart when a delivery last restarted the backoff of the lane's polled messages; called only for a
      *     polled message that has waited before
+     * @param copyOf the row of which the message is a suspected resend; null for any other message
      */
     public record Facts(
             InboxRow row,
@@ -63,7 +65,8 @@ public final class Decision {
             TimeToLive timeToLive,
             double jitter,
             Supplier<String> diagnosis,
-            Supplier<OffsetDateTime> backoffRestart) {
+            Supplier<OffsetDateTime> backoffRestart,
+            @Nullable Long copyOf) {
 
         OffsetDateTime now() {
             return row.now();
@@ -93,6 +96,7 @@ public final class Decision {
             case SUSPENDED -> waitForReceiver(outcome, facts, policy);
             case AMBIGUOUS,
                     LEFTOVER,
+                    DUPLICATE_CONFLICT,
                     SUBSCRIPTION_GONE,
                     UNREADABLE,
                     NO_CORRELATION_VALUE,
@@ -150,14 +154,14 @@ public final class Decision {
 
     /**
      * Adds an alert to the change if the message has waited too long and has not raised an alert yet. If the alert is
-     * not yet due, schedules the next delivery attempt no later than the alert's due time.
+     * not yet due, schedules the next delivery attempt no later than the alert's due time. A suspected resend raises none.
      *
      * @param after how long the message may wait before the alert; null for no alert
      */
     private static RowChange withAlert(RowChange change, OffsetDateTime next, Facts facts, @Nullable Duration after) {
         WaitTimes running = facts.row().waiting();
         WaitTimes waiting = running == null ? new WaitTimes(facts.now(), null) : running;
-        if (after == null || waiting.alarmedAt() != null) {
+        if (after == null || facts.copyOf() != null || waiting.alarmedAt() != null) {
             return change.withWaitTimes(waiting);
         }
         OffsetDateTime at = waiting.since().plus(after);
@@ -243,6 +247,10 @@ public final class Decision {
 
     /** Parks or discards a message that found no receiver within its time to live. */
     private static RowChange expired(Undelivered outcome, Reason reason, Facts facts, ChannelPolicy policy) {
+        Long original = facts.copyOf();
+        if (original != null) {
+            return RowChange.discarded(null, ErrorText.of(Suspicion.resendOf(original) + ", and nobody waited for it"));
+        }
         ErrorText error = outcome.error()
                 .withSuffix("; its time to live of "
                         + DurationText.of(facts.timeToLive().duration()) + " ended at " + facts.expiresAt()

@@ -11,9 +11,11 @@ import io.github.flowablepubsub.delivery.correlation.LostRaceException;
 import io.github.flowablepubsub.delivery.correlation.Outcome;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Detail;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
+import io.github.flowablepubsub.delivery.correlation.SuspectedCopies;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.NewMessage;
@@ -21,6 +23,7 @@ import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.DatabaseProbe;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.KeyedMessage;
 import io.github.flowablepubsub.store.LostRaces;
 import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.OlderMessage;
@@ -37,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers a message straight from Pub/Sub, before it has an inbox row ({@code policy.ack: afterCorrelation}). One
  * transaction locks its lane, inserts the row, triggers the receivers and marks the row {@code DONE}. If the message is
- * neither delivered nor discarded, everything is rolled back. Thread safe.
+ * neither delivered, filtered nor parked as a suspected copy, everything is rolled back. Thread safe.
  */
 @Internal
 public final class DirectDelivery {
@@ -198,7 +201,7 @@ public final class DirectDelivery {
 
     /** Attempts the delivery, and retries at once if it loses a race with another transaction. */
     private Result retryRaces(NewMessage message, Waiter waiter, RegisteredChannel channel, BodyReservation memory) {
-        Lane needed = message.lane();
+        Lane needed = laneToLock(message, channel);
         for (int tries = 1; ; tries++) {
             DeliveryAttempt attempt = new DeliveryAttempt(context, channel, memory, instanceWaits.isFirst(waiter));
             try {
@@ -224,6 +227,18 @@ public final class DirectDelivery {
     }
 
     /**
+     * Returns the lane whose lock the delivery takes. Equal messages without an order key share one, because neither can
+     * see the other's uncommitted row.
+     */
+    private static Lane laneToLock(NewMessage message, RegisteredChannel channel) {
+        String hash = message.orderKey().equals(Keys.ownLane(message.messageId()))
+                        && SuspectedCopies.suspectsResends(channel.config(), message.eventKey())
+                ? new KeyedMessage(message, List.of()).resendHash()
+                : null;
+        return hash == null ? message.lane() : new Lane(message.channel(), Keys.ownLane(hash));
+    }
+
+    /**
      * Creates the database row through which a lane is locked, if missing. Uses a separate transaction, because an
      * uncommitted row would block other deliveries.
      */
@@ -246,7 +261,7 @@ public final class DirectDelivery {
             InboxSession session, NewMessage received, RegisteredChannel channel, DeliveryAttempt attempt) {
         // Lock the lane first. Otherwise the insert could block on a running delivery of this message, or of another
         // one with the same deduplication key.
-        if (!session.lock(received.lane())) {
+        if (!session.lock(laneToLock(received, channel))) {
             throw new RejectedException(Rejected.heldBack("another message of its key is being delivered"));
         }
         MessageStore.Deduplicated found =
@@ -285,9 +300,14 @@ public final class DirectDelivery {
             throw new RejectedException(Rejected.heldBack(undelivered.error().summary()));
         }
         RowChange change = claimed.decide(session, outcome);
-        if (change.state() != MessageState.DONE && change.reason() != Reason.FILTERED) {
-            throw new RejectedException(
-                    new Rejected(Objects.requireNonNull(change.reason()), Objects.requireNonNull(change.error())));
+        // A suspected copy needs a row: Pub/Sub would redeliver it in vain, and no operator could retry it.
+        if (outcome instanceof Undelivered undelivered
+                && change.state() != MessageState.DONE
+                && change.reason() != Reason.FILTERED
+                && change.reason() != Reason.DUPLICATE_CONFLICT) {
+            throw new RejectedException(new Rejected(
+                    Objects.requireNonNullElse(change.reason(), undelivered.reason()),
+                    Objects.requireNonNull(change.error())));
         }
         attempt.write(session, change);
         return found;

@@ -99,7 +99,7 @@ public final class InboxDelivery {
                 return in(Duration.between(row.now(), change.nextAttempt())).afterProgress();
             }
             boolean mayHaveFreedOthers = row.othersWaiting() != InboxRow.OthersWaiting.NONE
-                    && change.state().isOutOfQueue();
+                    && (change.state().isOutOfQueue() || row.lookalikes() != InboxRow.Lookalikes.NONE);
             return againIf(row.hasSuccessor() || mayHaveFreedOthers).afterProgress();
         }
 

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * transaction, which holds the lane's lock.
  *
  * <p>A message is held back behind an older waiting message of the same event. With {@code order: strict}, any older
- * waiting message holds it back. With {@code laterMessages: wait}, an older parked message does too.
+ * waiting message holds it back. With {@code laterMessages: wait}, an older parked message does too. A
+ * suspected resend holds back nothing.
  *
  * <p>New receivers and operators set rows to {@code OPEN} without the lock, but only the lock's holder makes a row wait
  * or parks it. Reading waiting and parked rows before open rows therefore misses no row.
@@ -113,7 +114,7 @@ public final class LaneOrder {
             return; // its messages have no key in common, and an operator may have parked one there
         }
         if (isStrict(channel)) {
-            waiting.stream().filter(row -> !row.heldBack()).forEach(barriers::add);
+            waiting.stream().filter(row -> !row.heldBack() && row.keepsPlace()).forEach(barriers::add);
         }
         if (waitsForParked(channel)) {
             Optional.ofNullable(inbox.oldest(lane, MessageState.PARKED)).ifPresent(barriers::add);
@@ -170,7 +171,8 @@ public final class LaneOrder {
     }
 
     /**
-     * Returns the oldest waiting row of each event in the lane. Costs one index lookup per event, however many rows are
+     * Returns the oldest waiting row of each event in the lane, and if that is a suspected resend, also the oldest other
+     * row. Costs one index lookup per event, however many rows are
      * held back.
      */
     private List<Position> oldestWaitingOfEachEvent() {
@@ -179,6 +181,10 @@ public final class LaneOrder {
                 row != null;
                 row = inbox.nextWaiting(lane, Objects.requireNonNull(row.eventKey()))) {
             rows.add(row);
+            if (!row.keepsPlace()) {
+                Optional.ofNullable(inbox.firstInPlace(lane, Objects.requireNonNull(row.eventKey())))
+                        .ifPresent(rows::add);
+            }
         }
         return rows;
     }

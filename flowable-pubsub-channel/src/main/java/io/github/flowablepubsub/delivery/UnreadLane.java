@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 public final class UnreadLane {
 
     /** No other lane has this key, because {@link Keys#indexed} strips whitespace. Stored format: never change. */
-    private static final String KEY = " unread";
+    private static final String KEY = InboxRow.UNREAD_LANE;
 
     /** The rows that one statement has reopened, which share their due time. */
     private record Retry(ChannelId channel, OffsetDateTime dueAt) {}

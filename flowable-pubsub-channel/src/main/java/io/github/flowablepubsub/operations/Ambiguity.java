@@ -1,7 +1,6 @@
 package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.delivery.correlation.SameKeyMessages;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
@@ -9,6 +8,7 @@ import io.github.flowablepubsub.inbox.Subscription;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.Relatives;
 import io.github.flowablepubsub.support.Micros;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +69,7 @@ record Ambiguity(InboxTransactions transactions, ChannelRegistry channels, Messa
     private boolean wasOvertaken(InboxSession session, InboxMessage message) {
         return channels.find(message.channel())
                 .map(channel -> channel.config().equivalentEvents(message.eventKey()))
-                .map(events -> new SameKeyMessages(session, events, message.correlationKey(), message.tenantId()))
+                .map(events -> Relatives.ofKey(session, 0, events, message.correlationKey(), message.tenantId()))
                 .filter(rivals -> rivals.lastDelivery() > Micros.of(message.receivedAt()))
                 .isPresent();
     }

@@ -12,6 +12,7 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper;
 import io.github.flowablepubsub.store.InstanceMapper.Latest;
 import io.github.flowablepubsub.store.OperatorMapper.KeyedMatch;
+import io.github.flowablepubsub.store.Relatives;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -75,15 +76,9 @@ final class CopySearch {
         String key = parked.correlationKey();
         return event == null || key == null
                 ? Optional.empty()
-                : session.instances()
-                        .laterCopy(
-                                equivalentEvents(channel, event),
-                                key,
-                                parked.tenantId(),
-                                parked.id(),
-                                event,
-                                parked.channel(),
-                                deduplicates(channel, event) && !lacksDeduplicationValue(session, parked));
+                : Relatives.of(session, parked, equivalentEvents(channel, event), Relatives.Reach.KEY)
+                        .laterCopy(deduplicates(channel, event) && !lacksDeduplicationValue(session, parked))
+                        .map(later -> session.operators().message(later.id()));
     }
 
     /** A retry delivers such a message as new. An unreadable message gets its key only when a retry can read it. */

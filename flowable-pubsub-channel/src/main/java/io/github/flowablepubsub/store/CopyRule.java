@@ -6,7 +6,7 @@ import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.store.CopyMapper.Fingerprint;
+import io.github.flowablepubsub.store.Relatives.Reach;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -20,9 +20,7 @@ import org.jspecify.annotations.Nullable;
  * event, correlation key and body, or was entered after it had arrived. Two real payments can look just as alike, so
  * the message is parked as a conflict, and the operator decides.
  *
- * <p>A pending copy counts like a delivered one, because nothing else would stop it. The exception is a reopened copy
- * in the same lane: the lane's lock makes the second of the two find the first. So is a reopened copy in the
- * unread lane, which is checked again after it has left that lane.
+ * <p>A pending copy counts like a delivered one, unless that copy will notice this message and be parked itself.
  *
  * @param events the message's event key, and the keys of other events that can trigger the same waiting activity
  */
@@ -33,16 +31,21 @@ public record CopyRule(InboxSession session, InboxMessage message, Set<String> e
      * Returns the change that parks the message as a conflict; null if it may be delivered.
      *
      * @param predecessors the channels whose deduplication keys the message's channel has taken over
+     * @param suspectsResends whether the message's channel stops a publisher's resend
      */
-    public @Nullable RowChange conflict(List<ChannelId> predecessors) {
-        Fingerprint own = session.copies().fingerprint(message.id());
+    public @Nullable RowChange conflict(List<ChannelId> predecessors, boolean suspectsResends) {
+        Relatives relatives = Relatives.of(session, message, events, Reach.TWINS);
+        Relative own = relatives.own();
         if (own.recheck() == Recheck.ACCEPTED || Reason.named(message.reason()) == Reason.DUPLICATE_CONFLICT) {
             return null;
         }
-        Optional<InboxMessage> copy =
+        Optional<InboxMessage> sameKey =
                 own.dedupKey() == null ? Optional.empty() : withSameDeduplicationKey(predecessors);
-        return copy.or(() -> twin(own, /* onlyRivals= */ true))
-                .map(CopyRule::conflictWith)
+        return sameKey.map(copy -> conflictWith(copy.id(), copy.state()))
+                .or(() -> relatives.rivalTwin(suspectsResends).map(copy -> conflictWith(copy.id(), copy.state())))
+                .or(() -> relatives
+                        .entry()
+                        .map(entry -> RowChange.parked(Reason.DUPLICATE_CONFLICT, Suspicion.realMessageOf(entry))))
                 .orElseGet(() -> EnteredMessages.conflict(session, message.id(), events));
     }
 
@@ -51,18 +54,10 @@ public record CopyRule(InboxSession session, InboxMessage message, Set<String> e
      * that key. Until now, nothing could warn the operator that the publisher may have sent a corrected copy.
      */
     public @Nullable RowChange conflictWithResend(boolean hasDeduplicationKey) {
-        Long row = message.correlationKey() == null || events.isEmpty()
-                ? null
-                : session.copies().resend(message, events, hasDeduplicationKey);
-        return Optional.ofNullable(row)
-                .map(session.operators()::message)
-                .map(CopyRule::conflictWith)
+        return Relatives.of(session, message, events, Reach.KEY)
+                .correctedResend(hasDeduplicationKey)
+                .map(copy -> conflictWith(copy.id(), copy.state()))
                 .orElse(null);
-    }
-
-    /** Returns a message in any state that has this one's event, key and body. A delivered one takes precedence. */
-    public Optional<InboxMessage> twin() {
-        return twin(session.copies().fingerprint(message.id()), /* onlyRivals= */ false);
     }
 
     /** Returns whether two messages have the same event, correlation key and body, now or before an edit. */
@@ -70,15 +65,12 @@ public record CopyRule(InboxSession session, InboxMessage message, Set<String> e
         return Objects.equals(one.eventKey(), other.eventKey())
                 && Objects.equals(one.correlationKey(), other.correlationKey())
                 && !Collections.disjoint(
-                        session.copies().fingerprint(one.id()).hashes(),
-                        session.copies().fingerprint(other.id()).hashes());
+                        rowOf(session, one).hashes().toList(),
+                        rowOf(session, other).hashes().toList());
     }
 
-    private Optional<InboxMessage> twin(Fingerprint own, boolean onlyRivals) {
-        Long row = events.isEmpty()
-                ? null
-                : session.copies().twin(message, own, events, onlyRivals, own.recheck() == Recheck.NEW_COPIES);
-        return Optional.ofNullable(row).map(session.operators()::message);
+    private static Relative rowOf(InboxSession session, InboxMessage message) {
+        return Relatives.of(session, message, Set.of(), Reach.LOOKALIKES).own();
     }
 
     private Optional<InboxMessage> withSameDeduplicationKey(List<ChannelId> predecessors) {
@@ -92,13 +84,12 @@ public record CopyRule(InboxSession session, InboxMessage message, Set<String> e
         if (other.state().isOutOfQueue()) {
             return other.state() == MessageState.DONE;
         }
-        Recheck recheck = session.copies().fingerprint(other.id()).recheck();
-        return !other.lane().equals(message.lane()) || recheck == null || !recheck.searchesCopies();
+        return !other.lane().equals(message.lane()) || !rowOf(session, other).searchesCopies();
     }
 
-    private static RowChange conflictWith(InboxMessage copy) {
-        String state = copy.state() == MessageState.DONE ? "was delivered" : "is pending";
+    private static RowChange conflictWith(long copy, MessageState state) {
+        String fate = state == MessageState.DONE ? "was delivered" : "is pending";
         return RowChange.parked(
-                Reason.DUPLICATE_CONFLICT, ErrorText.of("It may be a copy of row " + copy.id() + ", which " + state));
+                Reason.DUPLICATE_CONFLICT, ErrorText.of("It may be a copy of row " + copy + ", which " + fate));
     }
 }

@@ -83,6 +83,7 @@ public final class DeduplicationKeys {
         for (NewMessage message : messages) {
             NewMessage own = message;
             Holder first = firstHolder(message);
+            closeEntry(first, message);
             String ignored = null;
             if (first != null
                     && difference(message, first) != null
@@ -125,6 +126,16 @@ public final class DeduplicationKeys {
             session.inbox().takeKeys(taken.values());
         }
         return new Deduplicated(fresh, duplicateIds, ignoredConflicts);
+    }
+
+    /** Records that the key has identified the real message of an entry, which therefore stops no other. */
+    private void closeEntry(@Nullable Holder first, NewMessage message) {
+        if (first != null
+                && first.rowId() != null
+                && first.messageId().startsWith(InboxMessage.ENTERED)
+                && !message.messageId().startsWith(InboxMessage.ENTERED)) {
+            session.copies().closeEntry(first.rowId());
+        }
     }
 
     /** Returns whether a duplicate repeats a discarded message that was no resend itself. */

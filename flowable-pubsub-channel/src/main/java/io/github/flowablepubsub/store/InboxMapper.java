@@ -194,8 +194,16 @@ public interface InboxMapper {
 
     /**
      * A row's position in its lane. Rows are ordered by publish time, then by row id, which is the order of receipt.
+     *
+     * @param keepsPlace false for a suspected resend, which holds back no later message
      */
-    record Position(Long id, OffsetDateTime publishedAt, @Nullable String eventKey, Boolean heldBack, Long bodyBytes) {
+    record Position(
+            Long id,
+            OffsetDateTime publishedAt,
+            @Nullable String eventKey,
+            Boolean heldBack,
+            Long bodyBytes,
+            Boolean keepsPlace) {
         public boolean isBefore(OffsetDateTime otherTime, long otherId) {
             return publishedAt.isEqual(otherTime) ? id < otherId : publishedAt.isBefore(otherTime);
         }
@@ -208,7 +216,11 @@ public interface InboxMapper {
     @Nullable
     Position nextWaiting(Lane lane, String afterEventKey);
 
-    /** Finds the lane's oldest row in the given state, which must be {@code OPEN} or {@code PARKED}. */
+    /** Finds the lane's oldest waiting row of an event that {@link Position#keepsPlace}. */
+    @Nullable
+    Position firstInPlace(Lane lane, String eventKey);
+
+    /** Finds the lane's oldest row that is {@code OPEN}, or that is {@code PARKED} and no suspected resend. */
     @Nullable
     Position oldest(Lane lane, MessageState state);
 

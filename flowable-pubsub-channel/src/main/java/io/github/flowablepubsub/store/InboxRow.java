@@ -67,7 +67,8 @@ public record InboxRow(
         @Nullable String dedupKey,
         Boolean hasError,
         @Nullable Recheck recheck,
-        @Nullable String matchKey) {
+        @Nullable String matchKey,
+        Lookalikes lookalikes) {
 
     /** The largest body, in bytes, that is read together with its row. {@code InboxMapper.xml} repeats the number. */
     public static final int SMALL_BODY = 256 * 1024;
@@ -77,6 +78,18 @@ public record InboxRow(
      * retry sets the same value.
      */
     static final int REOPENED = 0;
+
+    /** The order key of the lane through which retried messages without an order key pass. */
+    public static final String UNREAD_LANE = " unread";
+
+    /** Whether other rows can cast {@link Suspicion} on a row. */
+    public enum Lookalikes {
+        NONE,
+        /** An equal message was published within ten minutes. */
+        EQUAL,
+        /** An entered message has the row's correlation key, or a suspicion is recorded on the row. */
+        LINKED
+    }
 
     /** Whether other rows wait in a row's lane, and whether one of them is an older message of the same event. */
     public enum OthersWaiting {

@@ -1,9 +1,17 @@
 package io.github.flowablepubsub.store;
 
+import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.NewMessage;
 import io.github.flowablepubsub.support.Texts;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message with the keys of the waits that would take it, by which {@link OrderMapper#older} finds its row.
@@ -18,12 +26,43 @@ public record KeyedMessage(NewMessage message, List<String> keys) {
 
     private static final int MAX_LENGTH = 255;
 
+    private static final int RESEND_HASH_LENGTH = 32;
+
     /** Fits no wait. Null is left to the rows that were stored without this column. */
     private static final String NO_KEY = "-";
 
     /** Returns the value of {@code MATCH_KEY_}. */
     public String matchKey() {
         return matchKeyOf(keys);
+    }
+
+    /**
+     * Returns the value of {@code RESEND_HASH_}, which covers all that a publisher's retry repeats. Null for a message
+     * that has a deduplication key, or was entered.
+     */
+    public @Nullable String resendHash() {
+        if (message.dedupKey() != null || isEntered()) {
+            return null;
+        }
+        // Stored format: never change. Each text is preceded by its length, so that no two messages give the same
+        // input.
+        StringBuilder input = new StringBuilder(message.bodyHash());
+        Consumer<String> add =
+                text -> input.append(' ').append(text.length()).append(':').append(text);
+        Stream.of(message.channel().key(), message.channel().tenantId(), Strings.nullToEmpty(message.orderingKey()))
+                .forEach(add);
+        new TreeMap<>(Redeliveries.published(message.content().attributes()))
+                .forEach((name, value) -> Stream.of(name, value).forEach(add));
+        return Keys.sha256(input.toString().getBytes(StandardCharsets.UTF_8)).substring(0, RESEND_HASH_LENGTH);
+    }
+
+    /** Returns the value of {@code ENTERED_KEY_}: the key under which an entered message awaits its real one. */
+    public @Nullable String enteredKey() {
+        return isEntered() ? message.correlationKey() : null;
+    }
+
+    private boolean isEntered() {
+        return message.messageId().startsWith(InboxMessage.ENTERED);
     }
 
     static String matchKeyOf(List<String> keys) {

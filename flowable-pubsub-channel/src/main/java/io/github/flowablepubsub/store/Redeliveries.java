@@ -135,7 +135,7 @@ final class Redeliveries {
     }
 
     /** Returns the publisher's attributes, without those that Google's client adds, such as the delivery attempt. */
-    private static Map<String, String> published(String attributes) {
+    static Map<String, String> published(String attributes) {
         return Maps.filterKeys(
                 new InboxContent(null, null, attributes).attributeMap(), name -> !name.startsWith("googclient_"));
     }

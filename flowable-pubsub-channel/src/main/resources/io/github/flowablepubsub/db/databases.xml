@@ -137,6 +137,16 @@
             <property name="index" value="YIELDS"/><property name="predicate" value="YIELDS_TO_ is not null"/>
         </include>
     </sql>
+    <sql id="byResendHash">
+        <include refid="pubsub.indexed">
+            <property name="index" value="RESEND"/><property name="predicate" value="RESEND_HASH_ is not null"/>
+        </include>
+    </sql>
+    <sql id="byEnteredKey">
+        <include refid="pubsub.indexed">
+            <property name="index" value="ENTERED"/><property name="predicate" value="ENTERED_KEY_ is not null"/>
+        </include>
+    </sql>
     <sql id="byFinishTime">
         <include refid="pubsub.indexed">
             <property name="index" value="DONE"/><property name="predicate" value="FINISHED_AT_ is not null"/>

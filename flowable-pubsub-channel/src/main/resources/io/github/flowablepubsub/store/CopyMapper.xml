@@ -2,72 +2,93 @@
 <!DOCTYPE mapper PUBLIC "-//mybatis.org//DTD Mapper 3.0//EN" "http://mybatis.org/dtd/mybatis-3-mapper.dtd">
 <mapper namespace="io.github.flowablepubsub.store.CopyMapper">
 
-    <sql id="recheck"><include refid="io.github.flowablepubsub.store.InboxMapper.recheck"/></sql>
-
-    <select id="fingerprint" resultType="io.github.flowablepubsub.store.CopyMapper$Fingerprint" flushCache="true">
-        select left(BODY_HASH_, 32) HASH_, left(ORIGINAL_HASH_, 32) ORIGINAL_, DEDUP_KEY_, <include refid="recheck"/> RECHECK_
-        from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id}
-    </select>
-
-    <sql id="candidates">
-        select ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, EVENT_KEY_, ORDER_KEY_, STATE_, REASON_, ATTEMPTS_,
-            BODY_HASH_, ORIGINAL_HASH_, DEDUP_KEY_, RECHECK_
-        from ${prefix}FLW_PUBSUB_INBOX
+    <sql id="columns">
+        ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, MESSAGE_ID_, EVENT_KEY_, ORDER_KEY_, STATE_, REASON_, ATTEMPTS_,
+        PUBLISHED_AT_, NEXT_ATTEMPT_, BODY_HASH_, ORIGINAL_HASH_, DEDUP_KEY_, RECHECK_, COPY_OF_, ENTERED_AS_
     </sql>
 
-    <sql id="hashes"><foreach collection="own.hashes()" item="v" open="(" separator="," close=")">#{v}</foreach></sql>
-    <sql id="sameEvent">
+    <sql id="rows"><include refid="columns"/> from ${prefix}FLW_PUBSUB_INBOX</sql>
+
+    <sql id="own">(select ${of} from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id})</sql>
+
+    <!-- How long Google's client retries a publish. -->
+    <sql id="window">interval '10' minute</sql>
+
+    <sql id="ofEvents">
         EVENT_KEY_ in <foreach collection="events" item="v" open="(" separator="," close=")">#{v,jdbcType=VARCHAR}</foreach>
-        and (#{message.tenantId} = '' or TENANT_ID_ in ('', #{message.tenantId}))
+        and (#{tenant} = '' or TENANT_ID_ in ('', #{tenant}))
     </sql>
-    <sql id="delivered">concat(STATE_, '') = 'DONE' and REASON_ is null</sql>
-    <sql id="pending">concat(STATE_, '') in ('OPEN', 'WAITING')</sql>
-    <sql id="searchesCopies">(coalesce(<include refid="recheck"/>, '') in ('COPIES', 'NEW_COPIES'))</sql>
-    <sql id="sameChannel">CHANNEL_KEY_ = #{message.channelKey} and CHANNEL_TENANT_ID_ = #{message.channelTenantId}</sql>
+
+    <!-- The oldest suffice: each later one is a resend of one of them. A discarded row may have repeated an entry. -->
+    <sql id="equal">
+        select 'EQUAL' KIND_, <include refid="columns"/> from <include refid="pubsub.byResendHash"><property name="row" value="c"/></include>
+        where RESEND_HASH_ = <include refid="own"><property name="of" value="RESEND_HASH_"/></include>
+            and PUBLISHED_AT_ >= <include refid="own"><property name="of" value="PUBLISHED_AT_"/></include> - <include refid="window"/>
+            and PUBLISHED_AT_ &lt;= <include refid="own"><property name="of" value="PUBLISHED_AT_"/></include> + <include refid="window"/>
+            and ID_ + 0 &lt;&gt; #{id} and (concat(STATE_, '') &lt;&gt; 'DISCARDED' or ENTERED_AS_ is not null)
+        order by RESEND_HASH_, PUBLISHED_AT_ limit 50
+    </sql>
 
     <!--
-        No index has the hash, because every insert would pay for it. The messages without a correlation key can be most
-        of the table, so only the nearest are compared. concat() and "+ 0" leave the index on the correlation key as the
-        only one to use. ' unread' is the order key of UnreadLane.
+        The messages without a correlation key can be most of the table, so only the nearest are compared. concat() and
+        "+ 0" leave the index on the correlation key as the only one to use.
     -->
-    <select id="twin" resultType="long" flushCache="true">
-        select ID_ from (
-            <choose><when test="message.correlationKey() != null">
-                <include refid="candidates"/> where CORRELATION_KEY_ = #{message.correlationKey} and ID_ + 0 &lt;&gt; #{message.id}
+    <sql id="twins">
+        select 'TWIN' KIND_, <include refid="columns"/> from (
+            <choose><when test="key != null">
+                select <include refid="rows"/> where CORRELATION_KEY_ = #{key} and ID_ + 0 &lt;&gt; #{id}
             </when><otherwise>
-                select * from (<include refid="candidates"/> where CORRELATION_KEY_ is null and ID_ &lt; #{message.id}
+                select * from (select <include refid="rows"/> where CORRELATION_KEY_ is null and ID_ &lt; #{id}
                     order by CORRELATION_KEY_ desc, ID_ desc limit 1000) earlier_
                 union all
-                select * from (<include refid="candidates"/> where CORRELATION_KEY_ is null and ID_ > #{message.id}
+                select * from (select <include refid="rows"/> where CORRELATION_KEY_ is null and ID_ > #{id}
                     order by CORRELATION_KEY_, ID_ limit 1000) later_
             </otherwise></choose>) c
-        where <include refid="sameEvent"/>
-            and ((left(BODY_HASH_, 32) in <include refid="hashes"/> or left(ORIGINAL_HASH_, 32) in <include refid="hashes"/>)
-                <if test="own.dedupKey() != null">
-                    and not (DEDUP_KEY_ is not null and <include refid="sameChannel"/>) or DEDUP_KEY_ = #{own.dedupKey}
-                </if>)
-            <if test="onlyRivals">
-                and (<include refid="delivered"/> or <include refid="pending"/>
-                    and not (<include refid="sameChannel"/> and ORDER_KEY_ in (#{message.orderKey}, ' unread')
-                        and <include refid="searchesCopies"/>))
+        cross join (select left(BODY_HASH_, 32) OWN_HASH_, left(ORIGINAL_HASH_, 32) OWN_ORIGINAL_, DEDUP_KEY_ OWN_KEY_,
+            CHANNEL_KEY_ OWN_CHANNEL_, CHANNEL_TENANT_ID_ OWN_TENANT_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id}) r
+        where <include refid="ofEvents"/> and (DEDUP_KEY_ = OWN_KEY_
+            or (left(BODY_HASH_, 32) in (OWN_HASH_, OWN_ORIGINAL_) or left(ORIGINAL_HASH_, 32) in (OWN_HASH_, OWN_ORIGINAL_))
+                and (DEDUP_KEY_ is null or OWN_KEY_ is null or CHANNEL_KEY_ &lt;&gt; OWN_CHANNEL_ or CHANNEL_TENANT_ID_ &lt;&gt; OWN_TENANT_))
+        order by case STATE_ when 'DONE' then 0 when 'PARKED' then 2 when 'DISCARDED' then 3 else 1 end, ID_ + 0 desc
+        limit 100
+    </sql>
+
+    <!-- The hashes leave out the header fields, which only a row with a deduplication key has hashed. -->
+    <select id="related" resultType="io.github.flowablepubsub.store.Relative" flushCache="true">
+        <include refid="pubsub.select"/> KIND_, ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, MESSAGE_ID_, EVENT_KEY_,
+            ORDER_KEY_, STATE_, REASON_,
+            <include refid="pubsub.micros"><property name="column" value="PUBLISHED_AT_"/></include> PUBLISHED_,
+            <include refid="pubsub.micros"><property name="column" value="NEXT_ATTEMPT_"/></include> NEXT_,
+            left(BODY_HASH_, 32) HASH_, left(ORIGINAL_HASH_, 32) ORIGINAL_, DEDUP_KEY_,
+            <include refid="io.github.flowablepubsub.store.InboxMapper.recheck"/> CHECKS_, COPY_OF_, ENTERED_AS_
+        from (
+            select concat('SELF', '') KIND_, <include refid="rows"/> where ID_ = #{id}
+            <if test="id != 0">
+                union all select 'LINKED', <include refid="rows"/>
+                where ID_ = <include refid="own"><property name="of" value="COPY_OF_"/></include>
+                union all select 'LINKED', <include refid="rows"/>
+                where ID_ = <include refid="own"><property name="of" value="ENTERED_AS_"/></include>
+                union all select * from (<include refid="equal"/>) equal_
             </if>
-            <if test="onlyNew">and (ID_ + 0 > #{message.id} or RECHECK_ is not null)</if>
-        order by case STATE_ when 'DONE' then 0 when 'PARKED' then 2 when 'DISCARDED' then 3 else 1 end, ID_ + 0
-        limit 1
+            <if test="events.size() > 0">
+                <if test="key != null and id != 0">
+                    union all select 'ENTRY', <include refid="columns"/>
+                    from <include refid="pubsub.byEnteredKey"><property name="row" value="c"/></include> where ENTERED_KEY_ = #{key}
+                        and EVENT_KEY_ in <foreach collection="events" item="v" open="(" separator="," close=")">#{v,jdbcType=VARCHAR}</foreach>
+                </if>
+                <if test="reach.name() != 'LOOKALIKES' and id != 0">union all select * from (<include refid="twins"/>) twins_</if>
+                <if test="reach.name() == 'KEY' and key != null">
+                    union all select 'SAME_KEY', <include refid="rows"/> where CORRELATION_KEY_ = #{key} and <include refid="ofEvents"/>
+                </if>
+            </if>) k
     </select>
 
-    <sql id="publishedAt">(select PUBLISHED_AT_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{message.id})</sql>
+    <update id="link">
+        update ${prefix}FLW_PUBSUB_INBOX set COPY_OF_ = #{original,jdbcType=BIGINT}, ENTERED_AS_ = #{entry,jdbcType=BIGINT}
+        where ID_ = #{id}
+    </update>
 
-    <select id="resend" resultType="long" flushCache="true">
-        select ID_ from ${prefix}FLW_PUBSUB_INBOX
-        where CORRELATION_KEY_ = #{message.correlationKey} and <include refid="sameEvent"/>
-            and (PUBLISHED_AT_ > <include refid="publishedAt"/>
-                or PUBLISHED_AT_ = <include refid="publishedAt"/> and ID_ + 0 > #{message.id})
-            and (<include refid="delivered"/> or <include refid="pending"/> and not <include refid="searchesCopies"/>)
-            <if test="deduplicated">
-                and not (DEDUP_KEY_ is not null and EVENT_KEY_ = #{message.eventKey} and <include refid="sameChannel"/>)
-            </if>
-        order by case STATE_ when 'DONE' then 0 else 1 end, ID_ + 0
-        limit 1
-    </select>
+    <update id="closeEntry">
+        update ${prefix}FLW_PUBSUB_INBOX set ENTERED_KEY_ = null where ID_ = #{id} and concat(ENTERED_KEY_, '') &lt;&gt; ''
+    </update>
 </mapper>

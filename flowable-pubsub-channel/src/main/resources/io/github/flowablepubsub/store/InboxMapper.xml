@@ -15,7 +15,7 @@
         <include refid="pubsub.insert"/> into ${prefix}FLW_PUBSUB_INBOX (
             CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_,
             ATTEMPTS_, NEXT_ATTEMPT_, PAYLOAD_, PAYLOAD_BYTES_, ATTRIBUTES_, ORDERING_KEY_, PUBLISHED_AT_, RECEIVED_AT_,
-            DUPLICATES_, STATE_, REASON_, LAST_ERROR_, DEDUP_KEY_, MATCH_KEY_, FINISHED_AT_, RECHECK_)
+            DUPLICATES_, STATE_, REASON_, LAST_ERROR_, DEDUP_KEY_, MATCH_KEY_, RESEND_HASH_, ENTERED_KEY_, FINISHED_AT_, RECHECK_)
         values (#{message.channel.key}, #{message.channel.tenantId}, #{message.tenantId}, #{message.messageId}, #{message.bodyHash}, #{message.eventKey,jdbcType=VARCHAR},
             #{message.correlationKey,jdbcType=VARCHAR}, #{message.orderKey},
             case when #{message.state} = 'DISCARDED' then 1 else 0 end,
@@ -24,7 +24,7 @@
             <include refid="pubsub.instant"><property name="parameter" value="message.publishedAt"/></include>, current_timestamp(6),
             0, #{message.state}, #{message.reason,jdbcType=VARCHAR},
             #{message.error,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForError}, #{message.dedupKey,jdbcType=VARCHAR},
-            #{matchKey},
+            #{matchKey}, #{resendHash,jdbcType=VARCHAR}, #{enteredKey,jdbcType=VARCHAR},
             case when #{message.state} = 'DISCARDED' then current_timestamp(6) end,
             case when #{message.state} = 'OPEN'
                 and #{message.error,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForError} &lt;&gt; '' then 'KEYS' end)
@@ -38,6 +38,9 @@
         case when ATTEMPTS_ &lt;&gt; 0 or REASON_ is null or REASON_ in ('HELD_BACK', 'IN_WORK') then RECHECK_
             when REASON_ = 'DUPLICATE_CONFLICT' then 'ACCEPTED' when REASON_ = 'LEFTOVER' then 'NEW_COPIES' else 'COPIES' end
     </sql>
+
+    <!-- Whether a waiting or parked "row" keeps its place in the order. A suspected resend does only while it is held back. -->
+    <sql id="keepsPlace">(${row}.COPY_OF_ is null or concat(${row}.REASON_, '') = 'HELD_BACK')</sql>
 
     <sql id="publication">
         MESSAGE_ID_, <include refid="pubsub.micros"><property name="column" value="PUBLISHED_AT_"/></include> PUBLISHED_AT_,
@@ -80,7 +83,8 @@
     <update id="rekey">
         update ${prefix}FLW_PUBSUB_INBOX
         set RECHECK_ = nullif(RECHECK_, 'KEYS'), TENANT_ID_ = #{message.tenantId}, EVENT_KEY_ = #{message.eventKey,jdbcType=VARCHAR},
-            CORRELATION_KEY_ = #{message.correlationKey,jdbcType=VARCHAR}, ORDER_KEY_ = #{message.orderKey}
+            CORRELATION_KEY_ = #{message.correlationKey,jdbcType=VARCHAR}, ORDER_KEY_ = #{message.orderKey},
+            ENTERED_KEY_ = case when ENTERED_KEY_ is not null then #{message.correlationKey,jdbcType=VARCHAR} end
             <if test="message.dedupKey() != null">, DEDUP_KEY_ = #{message.dedupKey}, BODY_HASH_ = #{message.bodyHash}</if>
         where ID_ = #{id}
     </update>
@@ -269,6 +273,7 @@
             when (select w.ID_ from <include refid="pubsub.waitingByLane"><property name="row" value="w"/></include>
                 where w.CHANNEL_KEY_ = #{channel.key} and w.CHANNEL_TENANT_ID_ = #{channel.tenantId}
                 and w.STATE_ = 'WAITING' and w.ORDER_KEY_ = #{orderKey} and w.EVENT_KEY_ = r.EVENT_KEY_
+                and <include refid="keepsPlace"><property name="row" value="w"/></include>
                 and w.PUBLISHED_AT_ &lt;= r.PUBLISHED_AT_
                 and (w.PUBLISHED_AT_ &lt; r.PUBLISHED_AT_ or w.ID_ &lt; r.ID_)
                 order by w.CHANNEL_KEY_, w.CHANNEL_TENANT_ID_, w.STATE_, w.ORDER_KEY_, w.EVENT_KEY_,
@@ -281,7 +286,16 @@
                 limit 1) SUCCESSOR_,
             <include refid="pubsub.timestamp"><property name="column" value="current_timestamp(6)"/></include> NOW_,
             <include refid="bodyBytes"/>, r.DEDUP_KEY_, case when r.LAST_ERROR_ is null then 0 else 1 end HAS_ERROR_,
-            <include refid="recheck"/> RECHECK_, r.MATCH_KEY_
+            <include refid="recheck"/> RECHECK_, r.MATCH_KEY_,
+            case when r.COPY_OF_ is not null or r.ENTERED_AS_ is not null then 'LINKED'
+            when (select e.ID_ from <include refid="pubsub.byEnteredKey"><property name="row" value="e"/></include>
+                where e.ENTERED_KEY_ = r.CORRELATION_KEY_ and e.ID_ + 0 &lt; r.ID_ and concat(e.STATE_, '') &lt;&gt; 'DISCARDED'
+                order by e.ENTERED_KEY_ limit 1) is not null then 'LINKED'
+            when (select c.ID_ from <include refid="pubsub.byResendHash"><property name="row" value="c"/></include>
+                where c.RESEND_HASH_ = r.RESEND_HASH_ and c.ID_ + 0 &lt;&gt; r.ID_
+                and c.PUBLISHED_AT_ >= r.PUBLISHED_AT_ - <include refid="io.github.flowablepubsub.store.CopyMapper.window"/>
+                and c.PUBLISHED_AT_ &lt;= r.PUBLISHED_AT_ + <include refid="io.github.flowablepubsub.store.CopyMapper.window"/>
+                order by c.RESEND_HASH_ desc, c.PUBLISHED_AT_ desc limit 1) is null then 'NONE' else 'EQUAL' end LOOKALIKES_
     </sql>
 
     <!-- Returns no row for a paused channel, so a pause takes effect on every node as soon as it commits. -->
@@ -318,7 +332,8 @@
     <sql id="position">
         <include refid="pubsub.select"/> r.ID_,
             <include refid="pubsub.micros"><property name="column" value="r.PUBLISHED_AT_"/></include> PUBLISHED_MICROS_,
-            r.EVENT_KEY_, case when r.REASON_ = 'HELD_BACK' then 1 else 0 end HELD_BACK_, <include refid="bodyBytes"/>
+            r.EVENT_KEY_, case when r.REASON_ = 'HELD_BACK' then 1 else 0 end HELD_BACK_, <include refid="bodyBytes"/>,
+            case when <include refid="keepsPlace"><property name="row" value="r"/></include> then 1 else 0 end KEEPS_PLACE_
         from <include refid="pubsub.${rows}"><property name="row" value="r"/></include>
         where r.CHANNEL_KEY_ = #{lane.channel.key} and r.CHANNEL_TENANT_ID_ = #{lane.channel.tenantId}
             and r.ORDER_KEY_ = #{lane.orderKey}
@@ -330,10 +345,17 @@
         order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.EVENT_KEY_, r.PUBLISHED_AT_, r.ID_ limit 1
     </select>
 
+    <select id="firstInPlace" resultType="io.github.flowablepubsub.store.InboxMapper$Position" flushCache="true">
+        <include refid="position"><property name="rows" value="waitingByLane"/></include>
+            and r.STATE_ = 'WAITING' and r.EVENT_KEY_ = #{eventKey} and <include refid="keepsPlace"><property name="row" value="r"/></include>
+        order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.EVENT_KEY_, r.PUBLISHED_AT_, r.ID_ limit 1
+    </select>
+
     <!-- The state is a literal, so that PostgreSQL's generic plan uses its partial index. -->
     <select id="oldest" resultType="io.github.flowablepubsub.store.InboxMapper$Position" flushCache="true">
         <choose><when test="state.name() == 'PARKED'">
             <include refid="position"><property name="rows" value="parkedByLane"/></include> and r.STATE_ = 'PARKED'
+                and r.COPY_OF_ is null
         </when><otherwise>
             <include refid="position"><property name="rows" value="openByLane"/></include> and r.STATE_ = 'OPEN'
         </otherwise></choose>
@@ -631,6 +653,7 @@
             and h.ID_ = (select w.ID_ from <include refid="pubsub.waitingByLane"><property name="row" value="w"/></include>
                 where w.CHANNEL_KEY_ = h.CHANNEL_KEY_ and w.CHANNEL_TENANT_ID_ = h.CHANNEL_TENANT_ID_
                     and w.STATE_ = 'WAITING' and w.ORDER_KEY_ = h.ORDER_KEY_ and w.EVENT_KEY_ = h.EVENT_KEY_
+                    and <include refid="keepsPlace"><property name="row" value="w"/></include>
                 order by w.CHANNEL_KEY_, w.CHANNEL_TENANT_ID_, w.STATE_, w.ORDER_KEY_, w.EVENT_KEY_,
                     w.PUBLISHED_AT_, w.ID_ limit 1)
             and (select o.ID_ from <include refid="pubsub.openByLane"><property name="row" value="o"/></include>

@@ -192,6 +192,7 @@
             select * from (<include refid="older"/> and i.STATE_ = 'OPEN' <include refid="first"/>) o
             union all
             select * from (<include refid="older"/> and i.STATE_ = 'WAITING' and i.EVENT_KEY_ = #{eventKey,jdbcType=VARCHAR}
+                and <include refid="io.github.flowablepubsub.store.InboxMapper.keepsPlace"><property name="row" value="i"/></include>
                 <include refid="first"/>) w) b
         order by b.PUBLISHED_AT_, b.ID_ limit 1
     </select>

@@ -77,9 +77,9 @@
                 &lt;= #{${within}})
     </sql>
 
-    <!-- Whether the row "i" counts. The "case" keeps the planner from using an index for that. -->
+    <!-- Whether the row "i" counts. A suspected resend does only while it is open. The "case" keeps the planner from using an index for that. -->
     <sql id="counts">
-        case when true
+        case when (i.STATE_ = 'OPEN' or i.COPY_OF_ is null)
             <if test="kind.reason != null">and i.REASON_ = '${kind.reason}'</if>
             <if test="kind.name() == 'PARKED' and search.parkedWithin != null">
                 and <include refid="parkedForWait"><property name="within" value="search.parkedWithin"/></include>

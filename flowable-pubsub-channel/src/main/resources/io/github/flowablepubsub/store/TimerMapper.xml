@@ -64,7 +64,7 @@
         <include refid="version"/>
         where CORRELATION_KEY_ in <foreach collection="keys" item="v" open="(" separator="," close=")">#{v}</foreach>
             and concat(CHANNEL_KEY_, '') = #{channel.key} and <include refid="cameInTime"/>
-            and case when STATE_ = 'OPEN' then 1
+            and case when STATE_ = 'OPEN' then 1 when COPY_OF_ is not null then 0
                 when STATE_ = 'WAITING' and (REASON_ &lt;&gt; 'NO_MATCH'
                     or NEXT_ATTEMPT_ &lt;= <include refid="pubsub.instant"><property name="parameter" value="offeredBy"/></include>) then 1
                 when STATE_ = 'PARKED' and <include refid="io.github.flowablepubsub.store.OrderMapper.parkedForWait">

@@ -33,8 +33,8 @@ class AlarmDecisionTest {
     private static RowChange decide(Outcome outcome, int attempts, @Nullable WaitTimes waiting, Duration alarmAfter) {
         ChannelPolicy policy = DecisionTest.policy(Map.of("policy.buffer.alarmAfter", alarmAfter));
         TimeToLive timeToLive = new TimeToLive(Duration.ofDays(7), null);
-        Facts facts =
-                new Facts(DecisionTest.row(attempts, NOW, null, waiting), EXPIRES, timeToLive, 1, () -> "", () -> NOW);
+        Facts facts = new Facts(
+                DecisionTest.row(attempts, NOW, null, waiting), EXPIRES, timeToLive, 1, () -> "", () -> NOW, null);
         return Decision.decide(outcome, facts, policy);
     }
 

@@ -60,7 +60,7 @@ class DecisionTest {
             @Nullable OffsetDateTime failedSince,
             TimeToLive timeToLive) {
         OffsetDateTime expires = expiresAt == null ? NOW.plus(timeToLive.duration()) : expiresAt;
-        return new Facts(row(attempts, NOW, failedSince, null), expires, timeToLive, 1, () -> "KNOWN", () -> NOW);
+        return new Facts(row(attempts, NOW, failedSince, null), expires, timeToLive, 1, () -> "KNOWN", () -> NOW, null);
     }
 
     /**
@@ -98,7 +98,8 @@ class DecisionTest {
                 null,
                 false,
                 null,
-                "-");
+                "-",
+                InboxRow.Lookalikes.NONE);
     }
 
     static Stream<Arguments> ends() {

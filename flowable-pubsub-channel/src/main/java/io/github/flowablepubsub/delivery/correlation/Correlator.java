@@ -64,6 +64,7 @@ public class Correlator {
         this.checks = new TriggerChecks(
                 channels,
                 receivers,
+                new SuspectedCopies(receivers, appConsumers),
                 new ModelMismatches(receivers, definitions, ignored),
                 new InstanceOrder(receivers, channels, olderMessages, catchingUp),
                 timers);

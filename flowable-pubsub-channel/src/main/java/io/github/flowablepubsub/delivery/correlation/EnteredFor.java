@@ -13,6 +13,7 @@ import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.EnteredMessages;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.Relatives;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -111,11 +112,12 @@ public record EnteredFor(String hash, @Nullable Long seenUntil) {
         InboxSession session = InboxSession.of(Context.getCommandContext());
         return seenUntil != null
                 && session.instances().messagesWithId(List.of(channel.id()), messageId).stream()
-                        .map(row -> new SameKeyMessages(
+                        .map(row -> Relatives.ofKey(
                                 session,
+                                0,
                                 channel.config().equivalentEvents(row.eventKey()),
                                 row.correlationKey(),
                                 row.tenantId()))
-                        .anyMatch(rivals -> rivals.deliveredSince(this).isPresent());
+                        .anyMatch(rivals -> rivals.deliveredSince(seenUntil).isPresent());
     }
 }

@@ -85,6 +85,7 @@ public final class TriggerChecks {
     TriggerChecks(
             ChannelRegistry channels,
             Receivers receivers,
+            SuspectedCopies suspects,
             ModelMismatches model,
             InstanceOrder order,
             EarlierTimers timers) {
@@ -95,6 +96,8 @@ public final class TriggerChecks {
                 new Check(Stage.TRIGGER, EnteredFor::waitIsGone, List.of(Action.DELIVER)),
                 // Before the model's checks, because a retry overrules it whatever the message was parked for.
                 new Check(Stage.TRIGGER, each(new Leftovers(receivers)::check), List.of(Action.RETRY, Action.DELIVER)),
+                // The retry of its conflict overrules it, also in later attempts. Suspicion knows that.
+                new Check(Stage.TRIGGER, suspects::check, List.of()),
                 new Check(Stage.TRIGGER, each(model::missingCorrelation), List.of(Action.DELIVER)),
                 new Check(Stage.TRIGGER, each(model::unknownField), List.of()),
                 // Last, because a message that is parked needs no turn. A retried message keeps its place in time.
@@ -165,7 +168,9 @@ public final class TriggerChecks {
                         InboxSession.of(Context.getCommandContext()),
                         message,
                         subject.channel().config().equivalentEvents(message.eventKey()))
-                .conflict(channels.predecessors(message.channel()));
+                .conflict(
+                        channels.predecessors(message.channel()),
+                        SuspectedCopies.suspectsResends(subject.channel().config(), message.eventKey()));
         return conflict == null
                 ? null
                 : Outcome.undelivered(Reason.DUPLICATE_CONFLICT, Objects.requireNonNull(conflict.error()));

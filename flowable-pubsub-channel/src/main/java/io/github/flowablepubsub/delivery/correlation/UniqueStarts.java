@@ -176,14 +176,23 @@ final class UniqueStarts {
                 .orElse(null);
     }
 
+    /** Returns whether the event subscription belongs to a unique start whose instance is running. */
+    boolean isRunning(EventSubscription subscription, EventInstance event) {
+        return runningDefinition(subscription, event) != null;
+    }
+
+    private @Nullable String runningDefinition(EventSubscription subscription, EventInstance event) {
+        return isUnique(subscription)
+                ? runningDefinition(subscription, event, receivers.wholeKey(event), PAGE_SIZE_BEFORE_LOCK)
+                : null;
+    }
+
     /**
      * Returns whether a unique start's instance is running and may receive the event later. The message then waits for
      * that instance.
      */
     boolean isForRunningInstance(EventSubscription subscription, EventInstance event) {
-        String running = isUnique(subscription)
-                ? runningDefinition(subscription, event, receivers.wholeKey(event), PAGE_SIZE_BEFORE_LOCK)
-                : null;
+        String running = runningDefinition(subscription, event);
         return running != null && mayReceive(subscription, running, event);
     }
 

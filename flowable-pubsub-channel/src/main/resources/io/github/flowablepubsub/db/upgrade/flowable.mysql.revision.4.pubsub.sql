@@ -12,7 +12,13 @@ create table if not exists FLW_PUBSUB_WATERMARK (
 alter table FLW_PUBSUB_INBOX add column MATCH_KEY_ varchar(255);
 alter table FLW_PUBSUB_INBOX add column YIELDS_TO_ bigint;
 alter table FLW_PUBSUB_INBOX add column AWAITED_ smallint;
+alter table FLW_PUBSUB_INBOX add column RESEND_HASH_ varchar(32);
+alter table FLW_PUBSUB_INBOX add column COPY_OF_ bigint;
+alter table FLW_PUBSUB_INBOX add column ENTERED_KEY_ varchar(255);
+alter table FLW_PUBSUB_INBOX add column ENTERED_AS_ bigint;
 create index FLW_PUBSUB_INBOX_MATCH on FLW_PUBSUB_INBOX (MATCH_KEY_, STATE_, PUBLISHED_AT_, ID_);
 create index FLW_PUBSUB_INBOX_YIELDS on FLW_PUBSUB_INBOX (YIELDS_TO_);
+create index FLW_PUBSUB_INBOX_RESEND on FLW_PUBSUB_INBOX (RESEND_HASH_, PUBLISHED_AT_);
+create index FLW_PUBSUB_INBOX_ENTERED on FLW_PUBSUB_INBOX (ENTERED_KEY_);
 
 update ACT_GE_PROPERTY set VALUE_ = '4' where NAME_ = 'pubsub.schema.revision';

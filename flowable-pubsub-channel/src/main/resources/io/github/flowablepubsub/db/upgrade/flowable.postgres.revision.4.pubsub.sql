@@ -12,10 +12,16 @@ create table if not exists FLW_PUBSUB_WATERMARK (
 alter table FLW_PUBSUB_INBOX add column if not exists MATCH_KEY_ varchar(255);
 alter table FLW_PUBSUB_INBOX add column if not exists YIELDS_TO_ bigint;
 alter table FLW_PUBSUB_INBOX add column if not exists AWAITED_ smallint;
+alter table FLW_PUBSUB_INBOX add column if not exists RESEND_HASH_ varchar(32);
+alter table FLW_PUBSUB_INBOX add column if not exists COPY_OF_ bigint;
+alter table FLW_PUBSUB_INBOX add column if not exists ENTERED_KEY_ varchar(255);
+alter table FLW_PUBSUB_INBOX add column if not exists ENTERED_AS_ bigint;
 create index if not exists FLW_PUBSUB_INBOX_MATCH on FLW_PUBSUB_INBOX (MATCH_KEY_, STATE_, PUBLISHED_AT_, ID_)
     where STATE_ in ('OPEN', 'WAITING', 'PARKED') and MATCH_KEY_ is not null;
 create index if not exists FLW_PUBSUB_INBOX_UNKEYED on FLW_PUBSUB_INBOX (MATCH_KEY_, STATE_, PUBLISHED_AT_, ID_)
     where STATE_ in ('OPEN', 'WAITING', 'PARKED') and MATCH_KEY_ is null;
 create index if not exists FLW_PUBSUB_INBOX_YIELDS on FLW_PUBSUB_INBOX (YIELDS_TO_) where YIELDS_TO_ is not null;
+create index if not exists FLW_PUBSUB_INBOX_RESEND on FLW_PUBSUB_INBOX (RESEND_HASH_, PUBLISHED_AT_) where RESEND_HASH_ is not null;
+create index if not exists FLW_PUBSUB_INBOX_ENTERED on FLW_PUBSUB_INBOX (ENTERED_KEY_) where ENTERED_KEY_ is not null;
 
 update ACT_GE_PROPERTY set VALUE_ = '4' where NAME_ = 'pubsub.schema.revision';

@@ -1,0 +1,16 @@
+package io.github.flowablepubsub.delivery.correlation;
+
+import io.github.flowablepubsub.testdb.OnMySql;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(OnMySql.class)
+@Tag("extended")
+@Tag("further-database")
+class SuspectedCopyMySqlTest extends SuspectedCopyContract {
+
+    SuspectedCopyMySqlTest() {
+        super(TestDatabase.MARIADB);
+    }
+}

@@ -1,0 +1,12 @@
+package io.github.flowablepubsub.delivery.correlation;
+
+import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
+
+@Tag("extended")
+class SuspectedCopyPostgresTest extends SuspectedCopyContract {
+
+    SuspectedCopyPostgresTest() {
+        super(TestDatabase.POSTGRES);
+    }
+}
