@@ -77,3 +77,12 @@ test("no action is advised for a leftover, and both bulk actions name their risk
   assert.match(JSON.stringify(bulkWarnings("retry", [leftover])), /earlier ones.*only if the list is filtered/);
   assert.match(JSON.stringify(bulkWarnings("discard", [leftover])), /meant for the new instance/);
 });
+
+test("the retry of a leftover names the instance that would get it", () => {
+  const diagnosis = explanation({ nextStep: "A retry delivers it to instance 8." });
+  const leftover = message({ state: "PARKED", reason: "LEFTOVER", diagnosis });
+  const candidates = [{ receiver: "70", instance: "7" }];
+  assert.match(read(retryWarnings({ ...leftover, candidates })), /^Instance 7 gets this message, although/);
+  assert.match(read(retryWarnings(leftover)), /earlier instance\. A retry delivers it to instance 8\.$/);
+  assert.deepEqual(retryWarnings({ ...leftover, reason: "AMBIGUOUS", candidates }), []);
+});

@@ -26,7 +26,7 @@ const BY_REASON = {
   },
   discard: {
     NO_MATCH: "An instance may have missed one of these messages, or may still need it.",
-    LEFTOVER: "One may be meant for the new instance, which would then wait in vain.",
+    LEFTOVER: "One may call for a refund, or be meant for the new instance, which would then wait in vain.",
     DUPLICATE_CONFLICT:
       "One may be a separate event, or the only correct copy. A copy that is not counted here can still be delivered.",
   },

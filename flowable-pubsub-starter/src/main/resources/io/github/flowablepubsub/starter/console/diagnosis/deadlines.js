@@ -2,7 +2,7 @@
 import { rowLink } from "../text/links.js";
 import { ownKey } from "../text/names.js";
 import { distinct, phrase, time } from "../text/phrases.js";
-import { fits, isFailing, mayBring, unfinishedMessages } from "./messages.js";
+import { fits, isFailing, isUnreceived, mayBring, unfinishedMessages } from "./messages.js";
 import { orderOf } from "./order.js";
 
 const MAX_DEADLINES = 3;
@@ -97,7 +97,7 @@ export function deadlinesOfMessage(row, timeline) {
 function describeTimers(waits, timeline) {
   const { instances, waiting, heldTimers } = timeline;
   const parked = unfinishedMessages(timeline).filter(
-    ({ state, reason }) => state === "PARKED" && reason !== "NO_MATCH" && reason !== "SUBSCRIPTION_GONE",
+    (message) => message.state === "PARKED" && !isUnreceived(message) && message.reason !== "SUBSCRIPTION_GONE",
   );
   const hasParked = (/** @type {Wait} */ wait) => !wait.byLookup && parked.some((message) => fits(message, wait));
   const order = orderOf(instances);

@@ -6,7 +6,16 @@ import { rowLink } from "../text/links.js";
 import { channelName, nameOf, placeOf } from "../text/names.js";
 import { count, phrase, sentence, time } from "../text/phrases.js";
 import { MIGRATE, otherLink, RESEND_IS_PARKED } from "./advice.js";
-import { answers, countMessages, isFailing, isQueued, keepsKey, missOf, repeatsDelivered } from "./messages.js";
+import {
+  answers,
+  countMessages,
+  isFailing,
+  isQueued,
+  isUnreceived,
+  keepsKey,
+  missOf,
+  repeatsDelivered,
+} from "./messages.js";
 import { lastEnded } from "./order.js";
 
 /**
@@ -57,7 +66,7 @@ export function missedMessage({ messages, entries, waiting, order }) {
 export function lateMessage(facts) {
   const last = lastEnded(facts);
   const [message] = facts.messages;
-  if (!last || message?.reason !== "NO_MATCH" || message.state === "OPEN") {
+  if (!last || !message || !isUnreceived(message) || message.state === "OPEN") {
     return undefined;
   }
   const name = nameOf(message, facts.order);

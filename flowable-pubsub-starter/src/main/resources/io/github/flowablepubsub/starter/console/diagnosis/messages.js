@@ -8,6 +8,14 @@ export function isUnfinished({ state }) {
   return URGENCY.includes(state);
 }
 
+/**
+ * Whether no instance took the message: none waited for it, or its own has ended.
+ * @param {{ reason?: string }} message
+ */
+export function isUnreceived({ reason }) {
+  return reason === "NO_MATCH" || reason === "LEFTOVER";
+}
+
 /** @param {{ state: string }} message */
 export function isDelivered({ state }) {
   return state === "DONE";

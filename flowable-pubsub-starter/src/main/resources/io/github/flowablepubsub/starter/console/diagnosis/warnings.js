@@ -1,5 +1,5 @@
 /** The warnings of the dialogs that retry, edit, discard or enter one message. */
-import { rowLink } from "../text/links.js";
+import { orderLink, rowLink } from "../text/links.js";
 import { phrase, storedKey } from "../text/phrases.js";
 import { isUnfinished } from "./messages.js";
 import { describeReceivers } from "./receivers.js";
@@ -12,7 +12,24 @@ const TWICE = "If this is the same event, it is processed twice.";
  */
 export function retryWarnings(message) {
   const consequence = "If both report the same event, cancel and keep one, or the event may be processed twice.";
-  return [...copyWarnings(message), ...rivalWarnings(message, consequence)];
+  return [...leftoverWarnings(message), ...copyWarnings(message), ...rivalWarnings(message, consequence)];
+}
+
+/**
+ * Names the instances that would get a leftover. If none waits, or only a look-up can tell, the diagnosis knows more.
+ * @param {MessageDetails} message
+ */
+function leftoverWarnings({ state, reason, candidates = [], diagnosis }) {
+  if (state !== "PARKED" || reason !== "LEFTOVER") {
+    return [];
+  }
+  const receivers = new Set(candidates.flatMap(({ instance }) => instance ?? []));
+  if (receivers.size === 0) {
+    return [phrase`It may be meant for an earlier instance. ${diagnosis.nextStep}`];
+  }
+  return [...receivers].map(
+    (id) => phrase`Instance ${orderLink(id)} gets this message, although it may be meant for an earlier instance.`,
+  );
 }
 
 /** @param {MessageDetails} message */

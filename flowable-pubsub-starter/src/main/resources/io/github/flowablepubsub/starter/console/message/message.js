@@ -13,7 +13,7 @@ import { ago } from "../components/times.js";
 import { advisedAction, otherLink } from "../diagnosis/advice.js";
 import { deadlinesOfMessage } from "../diagnosis/deadlines.js";
 import { missedMessage } from "../diagnosis/message-verdicts.js";
-import { comparedWith, hasRival, isUnfinished, unfinishedMessages } from "../diagnosis/messages.js";
+import { comparedWith, hasRival, isUnfinished, isUnreceived, unfinishedMessages } from "../diagnosis/messages.js";
 import { orderOf } from "../diagnosis/order.js";
 import { describeEarlierCopy, describeReceivers } from "../diagnosis/receivers.js";
 import { showOrder } from "../order/sections.js";
@@ -141,7 +141,7 @@ function showCause(message, timeline) {
   const target = el("div", {}, show({ why: sentence(first), next }));
   /** @param {Timeline} found */
   const correct = (found) => {
-    const unmatched = message.reason === "NO_MATCH" && unfinishedMessages(found).some(({ row }) => row === message.id);
+    const unmatched = isUnreceived(message) && unfinishedMessages(found).some(({ row }) => row === message.id);
     const missed = unmatched && missedMessage({ ...found, messages: [message], order: orderOf(found.instances) });
     if (missed) {
       target.replaceChildren(...nodes(show(missed)));

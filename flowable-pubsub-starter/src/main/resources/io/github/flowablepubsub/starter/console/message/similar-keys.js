@@ -18,7 +18,7 @@ export function loadSimilar(message) {
   const { id, state, reason = "", correlationKey, candidates = [] } = message;
   const unmatched =
     ["WAITING", "PARKED"].includes(state) &&
-    ["NO_MATCH", "PARKED_BY_OPERATOR"].includes(reason) &&
+    ["NO_MATCH", "LEFTOVER", "PARKED_BY_OPERATOR"].includes(reason) &&
     candidates.length === 0;
   if (!unmatched || correlationKey === undefined) {
     return null;
