@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which out parameters get the error {@code SHARED_VARIABLE}, and compares that with what Flowable does. */
 class SharedVariablesTest extends SharedShop {
@@ -150,6 +151,8 @@ class SharedVariablesTest extends SharedShop {
                         eventSubProcess(THEN_BOOK).replace("'false'", "'true'")),
                 named("the order's key", boundary(THEN_BOOK).replace(AMOUNT, out("orderId", "orderId"))),
                 named("the parcel's key", parcels(THEN_BOOK).replace(AMOUNT, out("orderId", "parcel"))),
+                named("the shipment's key, with a path back to the wait", cancellable("${shipmentId}")),
+                named("a step whose expression reads other variables", parcels(THEN_BOOK.replace("amount", "parcel"))),
                 named("a transient variable", parcels(THEN_BOOK).replace("target=", "transient='true' target=")),
                 named("a listener bean", boundary(viaListener("delegateExpression='${copier}'"))),
                 named("an event of no Pub/Sub channel", parcels(THEN_BOOK).replace(">paid<", ">other<")));
@@ -194,6 +197,14 @@ class SharedVariablesTest extends SharedShop {
                 .endsWith("docs/recipes/non-interrupting-event.md.");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"${parcel}", "${ids[loopCounter]}", "${current}"})
+    void aKeyThatDiffersBetweenTheTokensIsShared(String key) {
+        assertThat(errors(cancellable(key)))
+                .extracting(ModelFinding::ignoreEntry)
+                .containsExactly("SHARED_VARIABLE:order/cancel");
+    }
+
     @Test
     void theErrorNamesOnlyTheVariablesThatASendReads() {
         String model = parcels(thenSend(SENDS_AMOUNT)).replace(AMOUNT, AMOUNT + out("orderId", "arrived"));
@@ -235,6 +246,17 @@ class SharedVariablesTest extends SharedShop {
     static String bookingParcels(String declarations) {
         return order(flows("start parcels") + declarations + "<startEvent id='each'/>" + flows("each wait")
                 + WAIT.replace("${parcel}", "${parcelIds[loopCounter]}") + THEN_BOOK + "</subProcess>");
+    }
+
+    /** The recipe's cancellation of parcels. It leads back to the wait, and thus to a step that may read anything. */
+    private static String cancellable(String key) {
+        return parcels(
+                flows("each choose wait book", "cancel wait") + WAIT + DATA
+                        + "<serviceTask id='choose' flowable:expression='${parcel}' flowable:resultVariable='current'/>",
+                BOOK.replace("expression='${amount}'", "delegateExpression='${billing}'")
+                        + "<boundaryEvent id='cancel' attachedToRef='wait'>"
+                        + receives("paid", correlation("orderId", key) + out("orderId", "cancelledId"))
+                        + "</boundaryEvent>");
     }
 
     private static String parcels(String afterWait) {
