@@ -104,7 +104,6 @@ final class ChannelRefresh {
                 undeployed = true;
             }
             warnings.checkChannels(node.channels);
-            warnings.checkMessageNames(node.channels);
             if (undeployed) {
                 warnAboutLeftMessages();
                 undeployed = false;

@@ -1,15 +1,10 @@
 package io.github.flowablepubsub.engine;
 
-import io.github.flowablepubsub.channel.ChannelConfig;
-import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.ChannelRegistry;
-import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.channel.capacity.PoolDeadlock;
-import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.store.DatabaseWarnings;
 import io.github.flowablepubsub.store.schema.InboxSchemaManager;
 import io.github.flowablepubsub.support.LogLimit;
-import io.github.flowablepubsub.support.Texts;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.flowable.common.engine.api.Engine;
@@ -29,7 +24,6 @@ final class SetupWarnings implements EngineLifecycleListener {
     private final Set<String> outboundChannels = new LinkedHashSet<>();
     private final LogLimit<String> executorWarnings = LogLimit.once();
     private final LogLimit<String> channelNotices = LogLimit.once();
-    private final LogLimit<ChannelId> messageNameWarnings = LogLimit.once();
 
     /**
      * The process engine's configuration; null until the engine is built. The event registry reads its channels before
@@ -66,37 +60,6 @@ final class SetupWarnings implements EngineLifecycleListener {
             log.info("No channel of type pubsub is deployed yet. Flowable's Spring Boot starters deploy the files in"
                     + " classpath:/eventregistry. An app that builds its own engine must deploy them itself: see"
                     + " docs/versions.md");
-        }
-    }
-
-    /**
-     * Warns once for each channel that delivers events of any type as one BPMN message. This is not a finding of the
-     * model check, because the Pub/Sub subscription may have a filter.
-     */
-    void checkMessageNames(ChannelRegistry inbound) {
-        for (RegisteredChannel channel : inbound.consuming()) {
-            BpmnMessageTarget target = channel.config().correlation();
-            if (target != null) {
-                checkSingleMessageName(channel, target);
-            }
-        }
-    }
-
-    private void checkSingleMessageName(RegisteredChannel channel, BpmnMessageTarget target) {
-        ChannelConfig config = channel.config();
-        boolean mayFilter = !config.eventFilter().isEmpty()
-                || config.eventFilterDelegateExpression() != null
-                || config.pipelineDelegateExpression() != null;
-        if (target.messageName() != null
-                && config.onlyEvent() == null
-                && !mayFilter
-                && messageNameWarnings.allows(channel.id())) {
-            log.warn(
-                    "Channel {} detects the event of each message, but delivers every event as BPMN message {}. If"
-                            + " its subscription brings several event types, replace correlation.messageName with"
-                            + " correlation.messageNames: see docs/modelling.md#bpmn-message-events",
-                    channel.id(),
-                    Texts.printable(target.messageName()));
         }
     }
 

@@ -13,6 +13,7 @@ import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.MessageOrder;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.modelcheck.ModelFinding;
 import io.github.flowablepubsub.operations.MessageDraft;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
@@ -409,25 +410,14 @@ abstract class MessageNamesContract {
     }
 
     @Test
-    void mappingAllDetectedEventsToOneBpmnMessageWarnsOnce_unlessTheChannelHasAFilter() {
+    void mappingAllDetectedEventsToOneBpmnMessageIsAnError_unlessAFilterLeavesOneEvent() {
         String oneName = "'messageName': 'Paid', 'businessKey': true";
-        try (LogLines log = new LogLines()) {
-            channel(BY_BUSINESS_KEY);
-            send("paid", "first", "WAITING");
-            channel(oneName, "{}", ", 'eventFilter': [{'path': '/type', 'in': ['paid']}]");
-            operator.retry(seen(send("paid", "", "PARKED")), "operator"); // makes the node read its channels
-            assertThat(log.all()).noneMatch(line -> line.contains("delivers every event"));
+        String entry = "INEFFECTIVE_OPTION:" + name + "/correlation.messageName";
+        channel(oneName, "{}", ", 'eventFilter': [{'path': '/type', 'in': ['paid']}]");
+        assertThat(operator.checkModels()).extracting(ModelFinding::ignoreEntry).doesNotContain(entry);
 
-            for (int deployments = 0; deployments < 2; deployments++) {
-                channel(oneName);
-                operator.retry(seen(send("paid", "", "PARKED")), "operator");
-            }
-            assertThat(log.all())
-                    .filteredOn(line -> line.contains("delivers every event"))
-                    .singleElement()
-                    .asString()
-                    .contains("WARN", name, "correlation.messageNames");
-        }
+        channel(oneName);
+        assertThat(operator.checkModels()).extracting(ModelFinding::ignoreEntry).contains(entry);
     }
 
     private void channel(String correlation) {
