@@ -48,6 +48,8 @@ final class Node implements AutoCloseable {
     static PubSubSettings settings(String endpoint) {
         return new PubSubSettings()
                 .setConnection(PubSubConnection.toEmulator("sample", endpoint))
+                // Some benchmarks deploy a process of their own beside the common one.
+                .setModelCheckIgnore(List.of("WAIT_TAKES_MESSAGES:" + Models.EVENT_KEY))
                 .setAutoStart(false);
     }
 

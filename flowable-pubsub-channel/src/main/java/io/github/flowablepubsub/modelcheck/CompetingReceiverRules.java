@@ -1,25 +1,38 @@
 package io.github.flowablepubsub.modelcheck;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import io.github.flowablepubsub.channel.ChannelConfig.BpmnMessageTarget;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
+import io.github.flowablepubsub.model.Expressions;
 import io.github.flowablepubsub.model.Receiver;
 import io.github.flowablepubsub.model.Receiver.Role;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds receivers that take messages away from each other, or that get one message twice. */
-record CompetingReceiverRules(Deployed deployed) {
+final class CompetingReceiverRules {
 
     private record Element(Model model, Receiver receiver) {}
+
+    private final Deployed deployed;
+
+    /** The channels by event and model. Each pair of models asks for them. */
+    private final Map<List<Object>, List<Inbound>> sources = new HashMap<>();
+
+    CompetingReceiverRules(Deployed deployed) {
+        this.deployed = deployed;
+    }
 
     Stream<Problem> check() {
         Map<String, List<Element>> byEvent = deployed.models().stream()
@@ -28,8 +41,9 @@ record CompetingReceiverRules(Deployed deployed) {
                         .map(receiver -> new Element(model, receiver)))
                 .collect(
                         Collectors.groupingBy(element -> element.receiver().name(), TreeMap::new, Collectors.toList()));
-        return Stream.concat(
+        return Streams.concat(
                 deployed.models().stream().flatMap(this::ambiguous),
+                byEvent.values().stream().flatMap(this::sharedWaits),
                 byEvent.values().stream().flatMap(elements -> elements.stream()
                         .filter(element -> element.receiver().role().startsByItself())
                         .flatMap(start -> Stream.concat(acrossModels(start, elements), obsolete(start, elements)))));
@@ -80,9 +94,9 @@ record CompetingReceiverRules(Deployed deployed) {
                                 .anyMatch(event -> !channel.allowsSeveralReceivers(event));
             });
         }
-        List<Inbound> sources = deployed.sources(receiver.name(), model);
-        return !sources.isEmpty()
-                && sources.stream().noneMatch(channel -> channel.allowsSeveralReceivers(receiver.name()));
+        List<Inbound> channels = sources(receiver.name(), model);
+        return !channels.isEmpty()
+                && channels.stream().noneMatch(channel -> channel.allowsSeveralReceivers(receiver.name()));
     }
 
     private static Problem ambiguous(Model model, CompetingWaits pair) {
@@ -165,6 +179,74 @@ record CompetingReceiverRules(Deployed deployed) {
     }
 
     /**
+     * Reports the models whose wait shares its messages with a wait in another model. Of two such models, only the later
+     * one in alphabetical order is reported, so that the finding does not depend on the order of their deployments.
+     */
+    private Stream<Problem> sharedWaits(List<Element> ofEvent) {
+        List<Element> waits = ofEvent.stream()
+                .filter(each -> each.receiver().role().waits())
+                .sorted(Comparator.comparing(each -> each.model().name()))
+                .toList();
+        Map<Origin, Problem> byModel = new LinkedHashMap<>();
+        for (Element wait : waits) {
+            String name = wait.model().name();
+            byModel.computeIfAbsent(wait.model().origin(), origin -> waits.stream()
+                    .takeWhile(other -> !other.model().name().equals(name))
+                    .filter(other -> mayMissAMessage(wait, other))
+                    .findFirst()
+                    .map(other -> sharedWait(wait, other))
+                    .orElse(null));
+        }
+        return byModel.values().stream();
+    }
+
+    private boolean mayMissAMessage(Element one, Element other) {
+        // A request's wait begins before its reply can come.
+        boolean mayBeLate =
+                one.receiver().role() == Role.WAITS || other.receiver().role() == Role.WAITS;
+        return mayBeLate
+                && mayMatchOneMessage(one.receiver(), other.receiver())
+                && promisesBoth(one, other)
+                && !deployed.isDropped(one.model())
+                && !deployed.isDropped(other.model());
+    }
+
+    private static boolean mayMatchOneMessage(Receiver one, Receiver other) {
+        return one.correlation().entrySet().stream()
+                .allMatch(own -> Expressions.mayBeEqual(
+                        own.getValue(), other.correlation().getOrDefault(own.getKey(), own.getValue())));
+    }
+
+    /**
+     * Returns whether a channel's policy suggests that both models get each message, even an early one. If no channel
+     * names the event, any of them may be the one that brings it, so all must suggest that.
+     */
+    private boolean promisesBoth(Element one, Element other) {
+        String event = one.receiver().name();
+        Predicate<Inbound> promises = channel -> channel.buffers(event)
+                && channel.config().policy(event).cardinality() == Cardinality.ONE_PER_DEFINITION;
+        List<Inbound> channels = Stream.concat(commonSources(one, other), commonSources(other, one))
+                .toList();
+        return channels.stream()
+                .filter(promises)
+                .anyMatch(channel -> channel.names(event) || channels.stream().allMatch(promises));
+    }
+
+    private static Problem sharedWait(Element wait, Element other) {
+        String event = wait.receiver().name();
+        return wait.model()
+                .origin()
+                .problem(
+                        Code.WAIT_TAKES_MESSAGES,
+                        event,
+                        "Its element " + wait.receiver().id() + " waits for event " + event + ", as "
+                                + other.receiver().id() + " in " + other.model().name() + " does.",
+                        "If only one of them waits when a message comes, the other never gets that message.",
+                        "If both need each message, give one of them its own subscription, channel and event key. If"
+                                + " each message is for only one of them, set policy.cardinality to one.");
+    }
+
+    /**
      * Reports a start event that matches the same messages as another start event, if its model was removed from its
      * file but is still deployed.
      */
@@ -208,23 +290,26 @@ record CompetingReceiverRules(Deployed deployed) {
                         .isEmpty();
     }
 
-    /** Returns the channels that can deliver a start event's messages to both its own model and the other model. */
-    private Stream<Inbound> commonSources(Element start, Element other) {
-        String event = start.receiver().name();
-        List<Inbound> sources = deployed.sources(event, start.model());
-        return deployed.sources(event, other.model()).stream()
-                .filter(channel -> sources.contains(channel) && reachesBoth(channel, start, other));
+    /** Returns the channels that can deliver an element's messages to both its own model and the other model. */
+    private Stream<Inbound> commonSources(Element one, Element other) {
+        String event = one.receiver().name();
+        return sources(event, other.model()).stream()
+                .filter(channel -> reachesBoth(channel, one, other)
+                        && sources(event, one.model()).contains(channel));
+    }
+
+    private List<Inbound> sources(String event, Model model) {
+        return sources.computeIfAbsent(List.of(event, model.origin()), key -> deployed.sources(event, model));
     }
 
     /**
      * Returns whether one message of the channel can reach both models. A message with a tenant reaches only that
      * tenant's models.
      */
-    private boolean reachesBoth(Inbound channel, Element start, Element other) {
-        return start.model().tenantId().equals(other.model().tenantId())
+    private boolean reachesBoth(Inbound channel, Element one, Element other) {
+        return one.model().tenantId().equals(other.model().tenantId())
                 || (channel.detectsTenant()
-                        ? deployed.standsIn(
-                                start.model().origin(), other.model().tenantId())
+                        ? deployed.standsIn(one.model().origin(), other.model().tenantId())
                         : channel.fixedTenant() != null);
     }
 }

@@ -7,6 +7,7 @@ import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.Host;
 import io.github.flowablepubsub.testdb.Database;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -65,6 +66,7 @@ final class CrashNode implements AutoCloseable {
     static CrashNode start(String name, String endpoint, Database database, DataSource source, Role role) {
         PubSubSettings settings = new PubSubSettings()
                 .setConnection(PubSubConnection.toEmulator("sample", endpoint))
+                .setModelCheckIgnore(List.of("WAIT_TAKES_MESSAGES:tranche")) // each order uses one of the processes
                 .setRelayEnabled(role.relay())
                 .setSweepInterval(role.sweep())
                 .setSubscriberEnabled(role.subscriber())

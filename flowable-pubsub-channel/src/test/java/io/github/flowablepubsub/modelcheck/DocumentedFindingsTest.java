@@ -72,6 +72,20 @@ class DocumentedFindingsTest extends SharedShop {
                 shop.deploy(payments, event("refunded"), GatewayModels.model(branches[1], branches[2], ""));
             }
             case SHARED_VARIABLE -> shop.deploy(payments, SharedVariablesTest.bookingParcels(snippet));
+            case CANCELLED_STEP ->
+                shop.deploy(
+                        payments,
+                        event("cancelled"),
+                        order(CancelledStepsTest.scope(Snippets.flows("in awaitPayment book")
+                                                + CancelledStepsTest.WAIT.replace("'wait'", "'awaitPayment'")
+                                                + CancelledStepsTest.BOOK)
+                                        .replace("scope", "payment")
+                                + snippet + CancelledStepsTest.CANCELLED + "</boundaryEvent>"));
+            case WAIT_TAKES_MESSAGES ->
+                shop.deploy(
+                        fixed("paid", "," + snippet),
+                        waits,
+                        process("express", "<startEvent id='start'/>" + waitFor("wait")));
             default -> {
                 String eventType = snippet.contains("eventType") ? "" : "<flowable:eventType>paid</flowable:eventType>";
                 String correlation = snippet.contains("Correlation") || code == ModelFinding.Code.MISSING_CORRELATION

@@ -38,6 +38,12 @@ final class Cluster implements AutoCloseable {
     static final Duration SWEEP_INTERVAL = Duration.ofMillis(200);
     private static final Duration JOB_LOCK_TIME = Duration.ofSeconds(20);
 
+    /** The old version from which a history migrates an order has its own process id, and waits for the same events. */
+    private static final List<String> SHARED_WAITS = Stream.of(Receiver.values())
+            .flatMap(receiver -> receiver.events().stream())
+            .map(event -> "WAIT_TAKES_MESSAGES:" + event)
+            .toList();
+
     final FaultyPubSub pubSub = new FaultyPubSub();
     final PubSubServer server = pubSub.server;
     final Database database;
@@ -76,6 +82,7 @@ final class Cluster implements AutoCloseable {
     private Node startEngine(CountingPool pool) {
         PubSubSettings settings = Node.settings(server.endpoint())
                 .setModelCheckMode(ModelCheckMode.REFUSE)
+                .setModelCheckIgnore(SHARED_WAITS)
                 .setSweepInterval(sweepInterval)
                 .setStopTimeout(Duration.ofMillis(300))
                 .setMaxMessageMemory(MESSAGE_MEMORY)

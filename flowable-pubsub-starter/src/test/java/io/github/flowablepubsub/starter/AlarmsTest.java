@@ -3,14 +3,19 @@ package io.github.flowablepubsub.starter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.ObjectArrays;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.modelcheck.ModelFinding;
 import io.github.flowablepubsub.operations.PubSubInboxService;
+import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.starter.fixtures.PrometheusBeans;
 import io.github.flowablepubsub.starter.fixtures.Promtool;
 import io.github.flowablepubsub.starter.fixtures.TestApp;
 import io.github.flowablepubsub.starter.fixtures.Trend;
+import io.github.flowablepubsub.testdb.TestDatabase;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +32,7 @@ import org.flowable.engine.RuntimeService;
 import org.flowable.eventregistry.api.EventRepositoryService;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** The shipped alert rules and dashboard use only metrics that exist. */
@@ -134,6 +140,67 @@ class AlarmsTest {
                     renamed.replace(
                             "</process>", "</process><process id='order'><startEvent id='retired'/></process>"));
             awaitModelErrors(app, 0).assertNothingFires(healthy);
+        }
+    }
+
+    /** The first start stands for a build that did not know these errors. */
+    @Test
+    @Tag("extended")
+    void errorsInFilesThatAreAlreadyDeployedRaiseAnAlert_butStopNeitherAStartNorADelivery(@TempDir Path files)
+            throws Exception {
+        String cancellation = "<subProcess id='cancellation' triggeredByEvent='true'><startEvent id='cancel'>"
+                + "<timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition></startEvent></subProcess>";
+        String book = "<serviceTask id=\"book\" flowable:async='true' flowable:expression='${true}'/>";
+        String wait = Models.catchEvent("wait");
+        String messages = ", \"correlation\": {\"messageName\": \"" + Models.MESSAGE
+                + "\", \"processDefinitionKey\": \"plain\", \"businessKey\": true}";
+        Map<String, String> release = Map.of(
+                "e.event", Models.EVENT,
+                "events.channel", Models.channel("events", "completed-sub", "{}", Lab.FIXED, ""),
+                "messages.channel",
+                        Models.channel("messages", "messages-sub", "{}", "{\"jsonField\": \"type\"}", messages),
+                "order.bpmn", Models.definitions("order", Models.chainOf(wait, book) + cancellation),
+                "shipping.bpmn", Models.chain("shipping", wait),
+                "plain.bpmn", Models.withMessage("plain", Models.chainOf(Models.catchMessage("wait"))));
+        for (Map.Entry<String, String> file : release.entrySet()) {
+            Files.writeString(files.resolve(file.getKey()), file.getValue());
+        }
+        String[] arguments = {
+            "--spring.datasource.url=" + TestDatabase.POSTGRES.create().url(),
+            "--flowable.process-definition-location-prefix=" + files.toUri(),
+            "--flowable.eventregistry.resource-location=" + files.toUri(),
+            "--flowable.cmmn.deploy-resources=false"
+        };
+        try (TestApp testApp = new TestApp()) {
+            PubSubServer server = testApp.server;
+            server.createSubscription("messages-sub", server.createTopic("messages"));
+            Trend unchecked;
+            try (ConfigurableApplicationContext old = testApp.run(
+                    PrometheusBeans.class, ObjectArrays.concat(arguments, "--flowable.pubsub.model-check.mode=off"))) {
+                unchecked = awaitModelErrors(old, 0);
+            }
+            // A further model and a further event make Flowable deploy all files again.
+            Files.writeString(files.resolve("other.bpmn"), Models.chain("other", Models.userTask("work")));
+            Files.writeString(files.resolve("other.event"), Models.event("other"));
+
+            try (ConfigurableApplicationContext app = testApp.run(PrometheusBeans.class, arguments)) {
+                RuntimeService processes = app.getBean(RuntimeService.class);
+                processes.startProcessInstanceByKey("order", Map.of("auftragId", "1"));
+                processes.startProcessInstanceByKey("plain", "2");
+                server.publish("replies", "{\"auftragId\": \"1\"}");
+                server.publish("messages", "{\"type\": \"orderCompleted\", \"auftragId\": \"2\"}");
+                await().until(() -> processes.createProcessInstanceQuery().count() == 0);
+
+                Trend upgraded = awaitModelErrors(app, 3);
+                assertThat(app.getBean(PubSubInboxService.class).modelFindings())
+                        .extracting(ModelFinding::ignoreEntry)
+                        .containsExactlyInAnyOrder(
+                                "CANCELLED_STEP:order/book",
+                                "WAIT_TAKES_MESSAGES:shipping/orderCompleted",
+                                "INEFFECTIVE_OPTION:messages/correlation.messageName");
+                Promtool.assumeInstalled();
+                upgraded.assertFires(unchecked, "ModelErrors", 1, ChronoUnit.MINUTES);
+            }
         }
     }
 

@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.TestInstance;
@@ -26,6 +28,23 @@ import org.springframework.context.ConfigurableApplicationContext;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ConsoleFixture {
+
+    /** The model errors that the tests intend: processes that await one event, and bookings that can be cancelled. */
+    private static final String INTENDED = Stream.concat(
+                    Stream.of(
+                                    "auftragAbgeschlossen",
+                                    "paid",
+                                    "paymentReceived",
+                                    "orderChanged",
+                                    "shipped",
+                                    "delivered",
+                                    "signed",
+                                    "checked",
+                                    "cancelled",
+                                    "carrierBooked")
+                            .map(event -> "WAIT_TAKES_MESSAGES:" + event),
+                    Stream.of("claim/notify", "parcelsBook", "indexedBook").map(step -> "CANCELLED_STEP:" + step))
+            .collect(Collectors.joining(","));
 
     ConfigurableApplicationContext app;
     PubSubInboxService inbox;
@@ -60,7 +79,8 @@ abstract class ConsoleFixture {
             "--sample.password=letmein"
         };
         // Many pages show what a faulty model has caused, so the tests must be able to deploy one.
-        app = sample.properties("flowable.pubsub.model-check.mode=warn")
+        app = sample.properties(
+                        "flowable.pubsub.model-check.mode=warn", "flowable.pubsub.model-check.ignore=" + INTENDED)
                 .run(ObjectArrays.concat(common, arguments, String.class));
         inbox = app.getBean(PubSubInboxService.class);
         server = app.getBean(PubSubServer.class);

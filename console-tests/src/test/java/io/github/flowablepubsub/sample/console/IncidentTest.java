@@ -101,6 +101,26 @@ class IncidentTest extends ConsoleFixture {
         browser.look(1366, "light");
     }
 
+    @Test
+    void theOverviewListsTheErrorsOfADeployedModelThatCanLoseAStep() throws IOException {
+        RepositoryService models = app.getBean(RepositoryService.class);
+        String deployment = models.createDeployment()
+                .addString("copy.bpmn20.xml", MODEL.replace("id=\"claim\"", "id=\"copy\""))
+                .deploy()
+                .getId();
+        try {
+            soon().until(() -> !inbox.modelFindings().isEmpty());
+            show("/overview", "Model error");
+            press("Model error");
+
+            assertThat(browser.textWith("CANCELLED_STEP in copy.bpmn20.xml, at notify"))
+                    .contains("WAIT_TAKES_MESSAGES in copy.bpmn20.xml, at damageAssessed");
+        } finally {
+            models.deleteDeployment(deployment);
+            soon().until(() -> inbox.modelFindings().isEmpty());
+        }
+    }
+
     private void deployClaims() {
         server.createTopic("claims");
         server.createSubscription("claims-sub", "claims");

@@ -31,6 +31,10 @@ record NewErrors(DefinitionReader reader, IgnoredFindings ignored, boolean event
             Code.CONSTANT_FIELD_VALUE,
             Code.CONSTANT_CORRELATION_VALUE);
 
+    /** The errors that a new model can cause in an old one. */
+    private static final Set<Code> BETWEEN_MODELS =
+            Set.of(Code.START_TAKES_MESSAGES, Code.WAIT_TAKES_MESSAGES, Code.CANCELLED_STEP);
+
     /** Identifies an error across releases. Its file may be renamed, and most texts name other models, which change. */
     private record Identity(String tenantId, String ignoreEntry, String problem) {
         static Identity of(ModelFinding error) {
@@ -56,7 +60,7 @@ record NewErrors(DefinitionReader reader, IgnoredFindings ignored, boolean event
         }
         List<ModelFinding> errors = errors(reader.read(after), this::isCertain).stream()
                 .filter(error -> (isLast && eventsAreComplete)
-                        || error.code() == Code.START_TAKES_MESSAGES // also if the wait is new, and the start event old
+                        || BETWEEN_MODELS.contains(error.code())
                         || models.stream().anyMatch(model -> model.has(error)))
                 .toList();
         // The first Pub/Sub channel only reveals the errors that the old models have had all along.

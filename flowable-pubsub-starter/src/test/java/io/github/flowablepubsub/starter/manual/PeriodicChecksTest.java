@@ -47,7 +47,7 @@ class PeriodicChecksTest {
     @BeforeEach
     void deploy() {
         RuntimeInternals.setChecksHangAfter(app.runtime, Duration.ofMinutes(1));
-        app.inbound(", 'policy': {'expectWithin': 'PT1H'}");
+        app.inbound(", 'policy': {'expectWithin': 'PT1H', 'cardinality': 'one'}");
         app.deployChannel(Models.outbound("out", "{}"));
         app.deployProcess(Models.chain(app.name(), WAIT));
         app.deployProcess(Models.chain("sends", Models.sendTask("send", "paid", "out", "")));

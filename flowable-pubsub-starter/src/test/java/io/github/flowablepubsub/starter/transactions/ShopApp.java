@@ -120,6 +120,7 @@ final class ShopApp implements AutoCloseable {
                         "flowable.check-process-definitions=false",
                         "flowable.eventregistry.deploy-resources=false",
                         "flowable.cmmn.deploy-resources=false",
+                        "flowable.pubsub.model-check.ignore=WAIT_TAKES_MESSAGES:orderCompleted",
                         "flowable.pubsub.project-id=sample",
                         "flowable.pubsub.emulator-host=" + testApp.server.endpoint())
                 .initializers((GenericApplicationContext beans) -> register(beans, setup))

@@ -39,6 +39,7 @@ class AdminUiTest {
                         sampleJar().toString(),
                         "--spring.profiles.active=admin-ui",
                         "--flowable.pubsub.policy.retry.give-up-after=0s",
+                        "--flowable.pubsub.policy.cardinality=one", // a second process awaits the completions
                         "--server.port=" + port);
                 App adminUi = App.java(
                         "admin-ui",
