@@ -101,6 +101,8 @@ public final class Decision {
                     UNREADABLE,
                     NO_CORRELATION_VALUE,
                     UNKNOWN_FIELD,
+                    MISSING_FIELD,
+                    ERASES_VARIABLE,
                     MISSING_CORRELATION -> RowChange.parked(reason, outcome.error());
             case PROCESS_FAILED ->
                 outcome.detail() == Detail.PERMANENT

@@ -153,7 +153,7 @@ final class CompetingReceiverRules {
                     Code.START_TAKES_MESSAGES,
                     start.receiver().id(),
                     problem,
-                    "A message that comes before that receiver waits is not buffered, and the receiver never gets it.",
+                    "The start event gets a message only when that receiver waits, so a message without one expires.",
                     "Give the start event its own subscription, channel and event key."));
         } else if (channel.config().policy(event).cardinality() == Cardinality.ONE) {
             return Stream.of(origin.problem(
@@ -166,16 +166,10 @@ final class CompetingReceiverRules {
         return Stream.empty();
     }
 
-    /**
-     * Returns whether a start event matches every message of a wait in another model. It does if the wait has all of
-     * the start event's constant correlation values.
-     */
+    /** Returns whether a start event matches every message of a wait in another model. */
     private static boolean takesAllOf(Element start, Element other) {
-        Map<String, String> filter = start.receiver().correlation();
-        return other.receiver().role().waits()
-                && !other.model().name().equals(start.model().name())
-                && !start.receiver().readsVariables()
-                && other.receiver().correlation().entrySet().containsAll(filter.entrySet());
+        return !other.model().name().equals(start.model().name())
+                && start.receiver().takesAllMessagesOf(other.receiver());
     }
 
     /**

@@ -16,10 +16,14 @@ import org.flowable.eventsubscription.api.EventSubscription;
 record AnsweredWaits(RuntimeService runtime) {
 
     boolean include(EventSubscription wait) {
-        if (!(ProcessDefinitionUtil.getProcess(wait.getProcessDefinitionId()).getFlowElement(wait.getActivityId(), true)
-                instanceof FlowNode node)) {
-            return false;
-        }
+        return ProcessDefinitionUtil.getProcess(wait.getProcessDefinitionId())
+                                .getFlowElement(wait.getActivityId(), true)
+                        instanceof FlowNode node
+                && include(wait, node);
+    }
+
+    /** Asks about any element of the wait's process. */
+    boolean include(EventSubscription wait, FlowNode node) {
         // The next element of a sequential multi-instance activity begins without a sequence flow.
         boolean repeats = node instanceof Activity activity
                 && activity.hasMultiInstanceLoopCharacteristics()

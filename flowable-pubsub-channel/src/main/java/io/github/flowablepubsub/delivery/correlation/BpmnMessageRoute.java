@@ -9,7 +9,6 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.MatchKeys;
 import io.github.flowablepubsub.store.VariableValue;
 import io.github.flowablepubsub.support.Texts;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import org.flowable.common.engine.impl.context.Context;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.runtime.ProcessInstanceBuilder;
 import org.flowable.eventregistry.api.runtime.EventInstance;
+import org.flowable.eventregistry.model.EventModel;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.flowable.eventsubscription.service.EventSubscriptionService;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +49,9 @@ final class BpmnMessageRoute extends Route {
             BpmnMessageTarget target,
             EventInstance event,
             Set<String> parameters,
+            @Nullable EventModel model,
             @Nullable String foundBefore) {
-        super(receivers, event, parameters);
+        super(receivers, event, parameters, model);
         this.foundBefore = foundBefore;
         this.target = target;
         this.value = MessageKeys.correlationValues(event).values().stream()
@@ -104,6 +105,11 @@ final class BpmnMessageRoute extends Route {
     /** Returns the name of the BPMN message that the event maps to. The event must have passed validation. */
     private String message() {
         return Objects.requireNonNull(target.messageOf(event.getEventKey()));
+    }
+
+    /** Returns whether the channel delivers the given event as the same BPMN message as this one. */
+    boolean isSameMessage(String eventKey) {
+        return message().equals(target.messageOf(eventKey));
     }
 
     /**
@@ -201,8 +207,7 @@ final class BpmnMessageRoute extends Route {
 
     @Override
     boolean deliver(EventSubscription to) {
-        Map<String, Object> variables = new HashMap<>();
-        event.getPayloadInstances().forEach(field -> variables.put(field.getDefinitionName(), field.getValue()));
+        Map<String, @Nullable Object> variables = fields();
         if (value != null && target.variable() != null) {
             variables.put(target.variable(), value);
         }

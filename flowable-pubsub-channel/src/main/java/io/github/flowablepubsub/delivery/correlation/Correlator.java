@@ -39,6 +39,7 @@ public class Correlator {
     private final LocalInstanceLocks localLocks = new LocalInstanceLocks();
     private final Receivers receivers;
     private final AppConsumers appConsumers;
+    private final WaitingModels waitingModels;
     private final Correlation bySubscriptions;
     private final Correlation byLookup;
     private final ReceiverQueries queries;
@@ -61,11 +62,13 @@ public class Correlator {
             EarlierTimers timers) {
         this.receivers = new Receivers(engine);
         this.appConsumers = new AppConsumers(eventRegistry);
+        this.waitingModels = new WaitingModels(receivers, channels);
         this.checks = new TriggerChecks(
                 channels,
                 receivers,
                 new SuspectedCopies(receivers, appConsumers),
-                new ModelMismatches(receivers, definitions, ignored),
+                new ModelMismatches(receivers, definitions, new Findings(receivers, ignored)),
+                waitingModels,
                 new InstanceOrder(receivers, channels, olderMessages, catchingUp),
                 timers);
         ReceiverSearch search = new ReceiverSearch(receivers, definitions, appConsumers, checks);
@@ -85,6 +88,11 @@ public class Correlator {
     public PendingMessage parseOnce(
             RegisteredChannel channel, Incoming message, @Nullable OffsetDateTime waitingSince, Duration age) {
         return new PendingMessage(reader.parseOnce(channel, message), waitingSince, age, null);
+    }
+
+    /** Reports that this node has deployed or undeployed processes or cases. Never blocks. */
+    public void modelsDeployed() {
+        waitingModels.deployed();
     }
 
     public ReceiverQueries queries() {

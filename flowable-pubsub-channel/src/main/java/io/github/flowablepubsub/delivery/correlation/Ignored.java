@@ -1,10 +1,18 @@
 package io.github.flowablepubsub.delivery.correlation;
 
 import io.github.flowablepubsub.Internal;
-import io.github.flowablepubsub.inbox.Reason;
 
 /** The findings of the model check that the application ignores. */
 @Internal
 public interface Ignored {
-    boolean contains(Reason finding, String definitionKey, String element);
+
+    /** The codes of the model check whose findings also stop deliveries. */
+    enum Code {
+        MISSING_CORRELATION,
+        UNKNOWN_FIELD,
+        LOSING_BRANCH_SETS_VARIABLE,
+        START_TAKES_MESSAGES
+    }
+
+    boolean contains(Code finding, String definitionKey, String element);
 }

@@ -4,13 +4,13 @@ import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelPolicy.Cardinality;
 import io.github.flowablepubsub.channel.pipeline.EventDefinitions;
 import io.github.flowablepubsub.delivery.correlation.Fanout.Target;
+import io.github.flowablepubsub.delivery.correlation.Ignored.Code;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
 import io.github.flowablepubsub.delivery.correlation.TriggerChecks.Subject;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.model.Receiver;
 import io.github.flowablepubsub.store.InboxRow;
-import io.github.flowablepubsub.support.Setting;
 import java.util.List;
 import java.util.Map;
 import org.flowable.eventregistry.model.EventModel;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * of the same names foresee, unless the finding is ignored. The model check alone can't prevent these deliveries: running
  * instances keep their old model, and get the latest event.
  */
-record ModelMismatches(Receivers receivers, EventDefinitions definitions, Ignored ignored) {
+record ModelMismatches(Receivers receivers, EventDefinitions definitions, Findings findings) {
 
     /** Objects to a wait that matches every order's message. */
     @Nullable
@@ -43,7 +43,7 @@ record ModelMismatches(Receivers receivers, EventDefinitions definitions, Ignore
         List<String> unused = route.parameters.stream()
                 .filter(parameter -> !constants.containsKey(parameter))
                 .toList();
-        if (unused.isEmpty() || isIgnored(Reason.MISSING_CORRELATION, to, element.id())) {
+        if (unused.isEmpty() || findings.isIgnored(Code.MISSING_CORRELATION, to, element.id())) {
             return null;
         }
         requireLatestEvent(route, subject.row());
@@ -55,7 +55,7 @@ record ModelMismatches(Receivers receivers, EventDefinitions definitions, Ignore
                 ErrorText.of("A receiver waits for event " + route.event.getEventKey()
                         + " without correlation parameter " + String.join(", ", unused) + ": "
                         + receivers.details(to).describe() + ". If it is meant to get every order's message, "
-                        + howToIgnore(Reason.MISSING_CORRELATION, to, element.id())));
+                        + findings.howToIgnore(Code.MISSING_CORRELATION, to, element.id())));
     }
 
     /** Objects to a receiver that would read null for a field that the event does not define. */
@@ -72,11 +72,12 @@ record ModelMismatches(Receivers receivers, EventDefinitions definitions, Ignore
             return null;
         }
         List<String> unknown = element.outParameters().stream()
-                .filter(field -> event.getPayload(field) == null && !hasValue(route, field))
-                .filter(field -> !isIgnored(Reason.UNKNOWN_FIELD, to, element.idOf(field)))
+                .filter(field ->
+                        event.getPayload(field) == null && !route.fields().containsKey(field))
+                .filter(field -> !findings.isIgnored(Code.UNKNOWN_FIELD, to, element.idOf(field)))
                 .distinct()
                 .toList();
-        if (unknown.isEmpty() || isIgnored(Reason.UNKNOWN_FIELD, to, element.id())) {
+        if (unknown.isEmpty() || findings.isIgnored(Code.UNKNOWN_FIELD, to, element.id())) {
             return null;
         }
         requireLatestEvent(route, subject.row());
@@ -85,7 +86,7 @@ record ModelMismatches(Receivers receivers, EventDefinitions definitions, Ignore
                 ErrorText.of("Element " + element.id() + " of " + (Receivers.isCase(to) ? "case " : "process ")
                         + receivers.definitionKey(to) + " reads field " + String.join(", ", unknown) + ", which event "
                         + route.event.getEventKey() + " does not have. If its variable may be null, "
-                        + howToIgnore(Reason.UNKNOWN_FIELD, to, element.idOf(unknown.get(0)))));
+                        + findings.howToIgnore(Code.UNKNOWN_FIELD, to, element.idOf(unknown.get(0)))));
     }
 
     /** Returns whether a bean builds the events, whose optional fields then need no definition. */
@@ -93,10 +94,6 @@ record ModelMismatches(Receivers receivers, EventDefinitions definitions, Ignore
         return channel.payloadExtractorDelegateExpression() != null
                 || channel.eventTransformerDelegateExpression() != null
                 || channel.pipelineDelegateExpression() != null;
-    }
-
-    private static boolean hasValue(Route route, String field) {
-        return route.event.getPayloadInstances().stream().anyMatch(value -> field.equals(value.getDefinitionName()));
     }
 
     /** Repeats the delivery if the cached event is stale: a new model may fit the event that was deployed with it. */
@@ -108,13 +105,5 @@ record ModelMismatches(Receivers receivers, EventDefinitions definitions, Ignore
                 throw new LostRaceException("Event " + route.event.getEventKey() + " was deployed again");
             }
         }
-    }
-
-    private boolean isIgnored(Reason code, EventSubscription to, String element) {
-        return ignored.contains(code, receivers.definitionKey(to), element);
-    }
-
-    private String howToIgnore(Reason code, EventSubscription to, String element) {
-        return "add " + code + ":" + receivers.definitionKey(to) + "/" + element + " to " + Setting.MODEL_CHECK_IGNORE;
     }
 }

@@ -135,7 +135,7 @@ record ReceiverSearch(
         EventModel model = definitions.modelOf(event);
         return correlation == null
                 ? new RegistryRoute(receivers, event, parameters(model), model)
-                : new BpmnMessageRoute(receivers, correlation, event, parameters(model), foundBefore);
+                : new BpmnMessageRoute(receivers, correlation, event, parameters(model), model, foundBefore);
     }
 
     /**

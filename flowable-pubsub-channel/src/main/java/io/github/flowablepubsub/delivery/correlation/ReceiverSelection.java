@@ -84,8 +84,11 @@ record ReceiverSelection(List<EventSubscription> chosen, List<EventSubscription>
     }
 
     private static boolean buffers(ChannelPolicy policy) {
-        return policy.ack() == ChannelPolicy.Ack.AFTER_STORE
-                && (!policy.buffer().timeToLive().isZero() || policy.buffer().timeToLiveAttribute() != null);
+        return policy.ack() == ChannelPolicy.Ack.AFTER_STORE && hasTimeToLive(policy);
+    }
+
+    static boolean hasTimeToLive(ChannelPolicy policy) {
+        return !policy.buffer().timeToLive().isZero() || policy.buffer().timeToLiveAttribute() != null;
     }
 
     /**

@@ -24,17 +24,13 @@ final class RegistryRoute extends Route {
      */
     static final int MAX_PARAMETERS = 10;
 
-    /** The definition of the event when the search began; null if it is not deployed. */
-    final @Nullable EventModel model;
-
     private final UniqueStarts uniqueStarts;
 
     private boolean forRunningInstance;
     private boolean uniqueStartWithoutKey;
 
     RegistryRoute(Receivers receivers, EventInstance event, Set<String> parameters, @Nullable EventModel model) {
-        super(receivers, event, parameters);
-        this.model = model;
+        super(receivers, event, parameters, model);
         this.uniqueStarts = new UniqueStarts(receivers);
     }
 
@@ -95,8 +91,13 @@ final class RegistryRoute extends Route {
 
     @Override
     MatchKeys awaited() {
+        return awaited(forRunningInstance);
+    }
+
+    /** Returns the lookup keys of a message that waits, in some cases although a start event matches it. */
+    MatchKeys awaited(boolean despiteStarts) {
         Set<String> configurations = new HashSet<>();
-        configurations.add(forRunningInstance ? MatchKeys.ANY_INSTANCE : MatchKeys.ANY);
+        configurations.add(despiteStarts ? MatchKeys.ANY_INSTANCE : MatchKeys.ANY);
         receivers.correlationKeys(event).stream().map(CorrelationKey::getValue).forEach(configurations::add);
         return new MatchKeys(event.getEventKey(), configurations);
     }

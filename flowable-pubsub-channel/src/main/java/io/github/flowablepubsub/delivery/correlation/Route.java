@@ -1,9 +1,12 @@
 package io.github.flowablepubsub.delivery.correlation;
 
 import io.github.flowablepubsub.store.MatchKeys;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.flowable.eventregistry.api.runtime.EventInstance;
+import org.flowable.eventregistry.model.EventModel;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.jspecify.annotations.Nullable;
 
@@ -16,10 +19,21 @@ abstract class Route {
     /** The names of all correlation parameters of the event, including those for which the message has no value. */
     final Set<String> parameters;
 
-    Route(Receivers receivers, EventInstance event, Set<String> parameters) {
+    /** The definition of the event when the search began; null if it is not deployed. */
+    final @Nullable EventModel model;
+
+    Route(Receivers receivers, EventInstance event, Set<String> parameters, @Nullable EventModel model) {
         this.receivers = receivers;
         this.event = event;
         this.parameters = parameters;
+        this.model = model;
+    }
+
+    /** Returns the values of the fields that the message has, by name, in a new map. A field may be null. */
+    Map<String, @Nullable Object> fields() {
+        Map<String, @Nullable Object> fields = new HashMap<>();
+        event.getPayloadInstances().forEach(field -> fields.put(field.getDefinitionName(), field.getValue()));
+        return fields;
     }
 
     /** Returns why the event can't be correlated at all; null if it can. */

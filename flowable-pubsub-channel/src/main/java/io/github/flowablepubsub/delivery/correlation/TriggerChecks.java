@@ -87,12 +87,15 @@ public final class TriggerChecks {
             Receivers receivers,
             SuspectedCopies suspects,
             ModelMismatches model,
+            WaitingModels waiting,
             InstanceOrder order,
             EarlierTimers timers) {
+        Findings findings = model.findings();
         checks = List.of(
                 // Both actions overrule it, but only for a message that it has parked. CopyRule knows that.
                 new Check(Stage.REOPENED, subject -> copy(subject, channels), List.of()),
                 new Check(Stage.SEARCH, each((subject, to) -> notReady(subject, to, receivers)), List.of()),
+                new Check(Stage.SEARCH, each(new EarlyMessages(receivers, findings, waiting)::check), List.of()),
                 new Check(Stage.TRIGGER, EnteredFor::waitIsGone, List.of(Action.DELIVER)),
                 // Before the model's checks, because a retry overrules it whatever the message was parked for.
                 new Check(Stage.TRIGGER, each(new Leftovers(receivers)::check), List.of(Action.RETRY, Action.DELIVER)),
@@ -100,6 +103,7 @@ public final class TriggerChecks {
                 new Check(Stage.TRIGGER, suspects::check, List.of()),
                 new Check(Stage.TRIGGER, each(model::missingCorrelation), List.of(Action.DELIVER)),
                 new Check(Stage.TRIGGER, each(model::unknownField), List.of()),
+                new Check(Stage.TRIGGER, each(new LosingBranches(receivers, findings)::check), List.of()),
                 // Last, because a message that is parked needs no turn. A retried message keeps its place in time.
                 new Check(Stage.TRIGGER, order::check, List.of(Action.DELIVER)),
                 new Check(Stage.TRIGGER, subject -> timers.check(subject, receivers), List.of(Action.DELIVER)));

@@ -46,10 +46,18 @@ public final class BpmnElements {
         return text(task, "getSkipExpression");
     }
 
+    /** Returns whether a message event maps its message to variables, which only later versions of Flowable can do. */
+    public static boolean hasInParameters(FlowElement element) {
+        return element instanceof Event && get(element, "getInParameters") instanceof List<?> all && !all.isEmpty();
+    }
+
     private static @Nullable String text(Object element, String getter) {
+        return Strings.emptyToNull((String) get(element, getter));
+    }
+
+    private static @Nullable Object get(Object element, String getter) {
         try {
-            return Strings.emptyToNull(
-                    (String) element.getClass().getMethod(getter).invoke(element));
+            return element.getClass().getMethod(getter).invoke(element);
         } catch (NoSuchMethodException e) {
             return null;
         } catch (ReflectiveOperationException e) {

@@ -18,6 +18,8 @@ const WHEN_PARKED = {
   NO_CORRELATION_VALUE: "edit",
   NO_EVENT_DEFINITION: "retry",
   UNKNOWN_FIELD: "retry",
+  MISSING_FIELD: "edit",
+  ERASES_VARIABLE: "retry",
   SUSPENDED: "retry",
   PROCESS_FAILED: "retry",
   INFRASTRUCTURE_FAILED: "retry",

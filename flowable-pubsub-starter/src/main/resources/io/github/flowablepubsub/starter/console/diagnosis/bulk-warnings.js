@@ -11,6 +11,8 @@ const BY_REASON = {
     AMBIGUOUS: "A message is parked again if several receivers still wait for it.",
     UNKNOWN_FIELD:
       "If the messages have another name for the field, map it first. Otherwise its variable becomes null.",
+    MISSING_FIELD: "If you have ignored the finding, the process uses each earlier value again.",
+    ERASES_VARIABLE: "If you have ignored the finding, each variable becomes null.",
     MISSING_CORRELATION: "A message is parked again if a wait without a correlation parameter would still get it.",
     NO_MATCH: "If one was entered manually before it arrived, it may be processed twice.",
     NO_EVENT_DEFINITION:

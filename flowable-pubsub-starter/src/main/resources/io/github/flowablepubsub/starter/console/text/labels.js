@@ -13,6 +13,8 @@ const REASONS = {
   UNREADABLE: "Unreadable",
   NO_EVENT_DEFINITION: "Event not deployed",
   UNKNOWN_FIELD: "Unknown field",
+  MISSING_FIELD: "Missing field",
+  ERASES_VARIABLE: "Would erase a variable",
   MISSING_CORRELATION: "Wait without a key",
   NO_CORRELATION_VALUE: "No key",
   DUPLICATE_CONFLICT: "Conflicting duplicate",
