@@ -5,6 +5,7 @@ import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.channel.capacity.MessageMemory;
 import io.github.flowablepubsub.channel.pipeline.ReadResult;
 import io.github.flowablepubsub.delivery.correlation.Correlator;
+import io.github.flowablepubsub.delivery.correlation.EndedInstances;
 import io.github.flowablepubsub.delivery.correlation.LostRaceException;
 import io.github.flowablepubsub.delivery.correlation.OlderLookupFailedException;
 import io.github.flowablepubsub.delivery.correlation.Outcome;
@@ -192,7 +193,8 @@ final class ClaimedMessage {
                 ThreadLocalRandom.current().nextDouble(),
                 () -> correlator.queries().diagnose(session, channel, row),
                 () -> session.inbox().backoffRestart(row.lane()),
-                outcome instanceof Outcome.Undelivered undelivered ? suspect(session, undelivered.reason()) : null);
+                outcome instanceof Outcome.Undelivered undelivered ? suspect(session, undelivered.reason()) : null,
+                () -> endedInstance(session));
         RowChange change = Decision.decide(outcome, facts, channel.config().policy(row.eventKey()));
         return change.withNote(parsed == null ? null : parsed.parsed().note());
     }
@@ -205,6 +207,14 @@ final class ClaimedMessage {
         Suspicion suspicion = SuspectedCopies.judge(session, row, channel.config());
         suspicion.record(session);
         return suspicion.original();
+    }
+
+    private Optional<String> endedInstance(InboxSession session) {
+        return Optional.of(row.id())
+                .filter(id -> EndedInstances.makeLeftovers(channel.config(), row.eventKey()))
+                .map(session.operators()::message)
+                .flatMap(message -> EndedInstances.of(session, channel.config(), message))
+                .flatMap(EndedInstances::ifLate);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.delivery;
 import com.google.common.collect.Comparators;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.channel.ChannelPolicy.OnLeftover;
 import io.github.flowablepubsub.channel.ChannelPolicy.OnNoMatch;
 import io.github.flowablepubsub.channel.ChannelPolicy.RetryPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
@@ -20,9 +21,11 @@ import io.github.flowablepubsub.store.RowChange.WaitTimes;
 import io.github.flowablepubsub.store.Suspicion;
 import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.DurationText;
+import io.github.flowablepubsub.support.Texts;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +61,8 @@ public final class Decision {
      * @param backoffRestart when a delivery last restarted the backoff of the lane's polled messages; called only for a
      *     polled message that has waited before
      * @param copyOf the row of which the message is a suspected resend; null for any other message
+     * @param endedInstance names the ended instance that makes the message a leftover; called only when its alert is due,
+     *     or its time to live has ended
      */
     public record Facts(
             InboxRow row,
@@ -66,7 +71,8 @@ public final class Decision {
             double jitter,
             Supplier<String> diagnosis,
             Supplier<OffsetDateTime> backoffRestart,
-            @Nullable Long copyOf) {
+            @Nullable Long copyOf,
+            Supplier<Optional<String>> endedInstance) {
 
         OffsetDateTime now() {
             return row.now();
@@ -92,10 +98,10 @@ public final class Decision {
                 outcome.detail() == Detail.RECEIVER_PENDING
                         ? waitForReceiver(outcome, facts, policy)
                         : waitOrExpire(outcome, reason, facts, policy);
+            case LEFTOVER -> leftover(outcome.error(), facts, policy);
             case YIELDING -> giveWay(outcome, facts);
             case SUSPENDED -> waitForReceiver(outcome, facts, policy);
             case AMBIGUOUS,
-                    LEFTOVER,
                     DUPLICATE_CONFLICT,
                     SUBSCRIPTION_GONE,
                     UNREADABLE,
@@ -122,7 +128,7 @@ public final class Decision {
 
     /**
      * The row stays open, so that it keeps its place in its lane and holds its timers. It does not begin to wait as a
-     * buffered message does, which could make it a leftover.
+     * buffered message does.
      */
     private static RowChange giveWay(Undelivered outcome, Facts facts) {
         InboxRow row = facts.row();
@@ -139,7 +145,13 @@ public final class Decision {
     private static RowChange waitOrExpire(Undelivered outcome, Reason reason, Facts facts, ChannelPolicy policy) {
         OffsetDateTime expires = facts.expiresAt();
         MatchKeys awaited = outcome.awaited();
-        if ((awaited == null && outcome.detail() != Detail.POLLED) || !expires.isAfter(facts.now())) {
+        boolean hasExpired = (awaited == null && outcome.detail() != Detail.POLLED) || !expires.isAfter(facts.now());
+        boolean mayBeLate =
+                reason == Reason.NO_MATCH && facts.copyOf() == null && (hasExpired || isDueForAlert(facts, policy));
+        Optional<String> ended = mayBeLate ? facts.endedInstance().get() : Optional.empty();
+        if (ended.isPresent()) {
+            return leftover(ErrorText.of(ended.get() + ". No instance with its key runs"), facts, policy);
+        } else if (hasExpired) {
             return expired(outcome, reason, facts, policy);
         }
         OffsetDateTime next = expires;
@@ -172,6 +184,27 @@ public final class Decision {
                     .raisingAlert();
         }
         return change.withNextAttempt(at.isBefore(next) ? at : next).withWaitTimes(waiting);
+    }
+
+    /** The time behind an older message counts, or a queue of late messages would take an hour each. */
+    private static boolean isDueForAlert(Facts facts, ChannelPolicy policy) {
+        WaitTimes buffered = facts.row().buffered();
+        Duration after = alarmAfter(policy);
+        return buffered != null
+                && after != null
+                && buffered.alarmedAt() == null
+                && !buffered.since().plus(after).isAfter(facts.now());
+    }
+
+    private static RowChange leftover(ErrorText why, Facts facts, ChannelPolicy policy) {
+        if (policy.parking().onLeftover() == OnLeftover.DISCARD) {
+            return RowChange.discarded(Reason.LEFTOVER, why);
+        }
+        return RowChange.parked(
+                Reason.LEFTOVER,
+                why.withSuffix(". If all messages of event "
+                        + Texts.printable(facts.row().eventKey())
+                        + " are meant for the next instance, set policy.parking.onLeftover to deliver for that event"));
     }
 
     private static @Nullable Duration alarmAfter(ChannelPolicy policy) {

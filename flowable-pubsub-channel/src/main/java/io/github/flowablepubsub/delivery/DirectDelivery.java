@@ -304,6 +304,7 @@ public final class DirectDelivery {
         if (outcome instanceof Undelivered undelivered
                 && change.state() != MessageState.DONE
                 && change.reason() != Reason.FILTERED
+                && !(change.reason() == Reason.LEFTOVER && change.state() == MessageState.DISCARDED)
                 && change.reason() != Reason.DUPLICATE_CONFLICT) {
             throw new RejectedException(new Rejected(
                     Objects.requireNonNullElse(change.reason(), undelivered.reason()),

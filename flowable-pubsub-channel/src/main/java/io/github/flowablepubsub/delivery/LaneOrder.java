@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * transaction, which holds the lane's lock.
  *
  * <p>A message is held back behind an older waiting message of the same event. With {@code order: strict}, any older
- * waiting message holds it back. With {@code laterMessages: wait}, an older parked message does too. A
+ * waiting message holds it back. With {@code laterMessages: wait}, an older parked message does too, except a
+ * leftover, which belongs to another instance. A
  * suspected resend holds back nothing.
  *
  * <p>New receivers and operators set rows to {@code OPEN} without the lock, but only the lock's holder makes a row wait

@@ -351,10 +351,11 @@
         order by r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.STATE_, r.ORDER_KEY_, r.EVENT_KEY_, r.PUBLISHED_AT_, r.ID_ limit 1
     </select>
 
-    <!-- The state is a literal, so that PostgreSQL's generic plan uses its partial index. -->
+    <!-- The state is a literal, so that PostgreSQL's generic plan uses its partial index. A leftover holds back nothing. -->
     <select id="oldest" resultType="io.github.flowablepubsub.store.InboxMapper$Position" flushCache="true">
         <choose><when test="state.name() == 'PARKED'">
             <include refid="position"><property name="rows" value="parkedByLane"/></include> and r.STATE_ = 'PARKED'
+                and case when r.REASON_ = 'LEFTOVER' then 0 else 1 end = 1
                 and r.COPY_OF_ is null
         </when><otherwise>
             <include refid="position"><property name="rows" value="openByLane"/></include> and r.STATE_ = 'OPEN'

@@ -72,7 +72,7 @@
 
     <!-- Whether the parked row "i" may be meant for a wait that exists now. -->
     <sql id="parkedForWait">
-        (coalesce(i.REASON_, '') not in ('NO_MATCH', 'SUBSCRIPTION_GONE')
+        (coalesce(i.REASON_, '') not in ('NO_MATCH', 'LEFTOVER', 'SUBSCRIPTION_GONE')
             and <include refid="pubsub.clock"/> - <include refid="pubsub.micros"><property name="column" value="i.RECEIVED_AT_"/></include>
                 &lt;= #{${within}})
     </sql>

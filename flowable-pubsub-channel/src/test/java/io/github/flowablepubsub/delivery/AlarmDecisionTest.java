@@ -16,6 +16,7 @@ import io.github.flowablepubsub.store.Triggered;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,14 @@ class AlarmDecisionTest {
         ChannelPolicy policy = DecisionTest.policy(Map.of("policy.buffer.alarmAfter", alarmAfter));
         TimeToLive timeToLive = new TimeToLive(Duration.ofDays(7), null);
         Facts facts = new Facts(
-                DecisionTest.row(attempts, NOW, null, waiting), EXPIRES, timeToLive, 1, () -> "", () -> NOW, null);
+                DecisionTest.row(attempts, NOW, null, waiting),
+                EXPIRES,
+                timeToLive,
+                1,
+                () -> "",
+                () -> NOW,
+                null,
+                Optional::empty);
         return Decision.decide(outcome, facts, policy);
     }
 

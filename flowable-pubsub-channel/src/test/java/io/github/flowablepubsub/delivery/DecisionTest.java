@@ -20,6 +20,7 @@ import io.github.flowablepubsub.store.Triggered;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,15 @@ class DecisionTest {
             @Nullable OffsetDateTime failedSince,
             TimeToLive timeToLive) {
         OffsetDateTime expires = expiresAt == null ? NOW.plus(timeToLive.duration()) : expiresAt;
-        return new Facts(row(attempts, NOW, failedSince, null), expires, timeToLive, 1, () -> "KNOWN", () -> NOW, null);
+        return new Facts(
+                row(attempts, NOW, failedSince, null),
+                expires,
+                timeToLive,
+                1,
+                () -> "KNOWN",
+                () -> NOW,
+                null,
+                Optional::empty);
     }
 
     /**

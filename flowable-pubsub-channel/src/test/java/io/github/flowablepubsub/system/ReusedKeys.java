@@ -2,13 +2,11 @@ package io.github.flowablepubsub.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.operations.PubSubInboxService;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +15,8 @@ import org.flowable.engine.TaskService;
 
 /**
  * Lets customers pay their first instance several times, and then return with a payment of their own, on either node.
- * Checks that no surplus payment is booked until an operator retries it, or unless the channel is a queue.
+ * Checks that no surplus payment is booked until an operator retries it, or unless the channel is a queue. Also
+ * checks that a payment for an ended instance becomes a leftover at its alert.
  */
 final class ReusedKeys {
     private static final String EVENT = "planPaid";
@@ -44,6 +43,8 @@ final class ReusedKeys {
         cluster.withChannel(prefix + "plans", "{}", EVENT, dice.node(), () -> parkLeftovers(prefix + "plans"));
         String queue = "{\"events\": {\"" + EVENT + "\": {\"parking\": {\"onLeftover\": \"deliver\"}}}}";
         cluster.withChannel(prefix + "queue", queue, EVENT, dice.node(), () -> workOffQueue(prefix + "queue"));
+        String late = "{\"buffer\": {\"alarmAfter\": \"PT0.05S\"}, \"parking\": {\"onLeftover\": \"discard\"}}";
+        cluster.withChannel(prefix + "late", late, EVENT, dice.node(), () -> discardLateMessages(prefix + "late"));
     }
 
     private void parkLeftovers(String channel) {
@@ -56,11 +57,9 @@ final class ReusedKeys {
             String instance = start(key, checked);
             steps.add(() -> publish(channel, key));
             if (checked) {
-                steps.add(() -> completeCheck(instance));
+                steps.add(() -> completeTask(instance));
             }
         }
-        // A payment that follows its instance's start more closely than the check's own delay counts as a leftover.
-        Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(2));
         dice.shuffle(steps);
         steps.forEach(Runnable::run);
         awaitRows("REASON_ = 'LEFTOVER' and STATE_ = 'PARKED'", CUSTOMERS);
@@ -85,6 +84,27 @@ final class ReusedKeys {
         });
         awaitRows("STATE_ = 'DONE'", 3 * CUSTOMERS);
         assertBookings(3 * CUSTOMERS);
+    }
+
+    private void discardLateMessages(String channel) {
+        List<String> customers = Stream.generate(dice::newKey).limit(CUSTOMERS).toList();
+        List<String> instances =
+                customers.stream().map(key -> start(key, /* checked= */ false)).toList();
+        customers.forEach(key -> publish(channel, key));
+        awaitRows("STATE_ = 'DONE'", CUSTOMERS);
+        instances.forEach(this::completeTask);
+
+        // Nobody returns before the alert. The last key is new, so its payment is early.
+        customers.forEach(key -> publish(channel, key));
+        String newcomer = dice.newKey();
+        publish(channel, newcomer);
+        awaitRows("STATE_ = 'DISCARDED' and REASON_ = 'LEFTOVER'", CUSTOMERS);
+        awaitRows("STATE_ = 'WAITING' and ALARMED_AT_ is not null", 1);
+
+        customers.forEach(this::start);
+        start(newcomer);
+        awaitRows("STATE_ = 'DONE'", CUSTOMERS + 1);
+        assertBookings(1);
     }
 
     private void workOffQueue(String channel) {
@@ -133,7 +153,7 @@ final class ReusedKeys {
                 .getId();
     }
 
-    private void completeCheck(String instance) {
+    private void completeTask(String instance) {
         TaskService tasks = cluster.node(dice.node()).engine.getTaskService();
         tasks.complete(tasks.createTaskQuery()
                 .processInstanceId(instance)

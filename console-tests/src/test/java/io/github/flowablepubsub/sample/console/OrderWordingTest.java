@@ -5,6 +5,7 @@ import static io.github.flowablepubsub.inbox.MessageState.PARKED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.inbox.ChannelPause;
+import io.github.flowablepubsub.inbox.MessageState;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,6 +67,30 @@ class OrderWordingTest extends PaymentsFixture {
 
         soon().until(() -> inbox.get(row).orElseThrow().state() == DONE);
         assertThat(bookings).containsOnlyOnce("W-1");
+    }
+
+    @Test
+    void aLateMessageNamesItsEndedOrder_andItsRetryNamesTheNewOne() throws IOException {
+        String ended = begin("order", "W-late");
+        pay("W-late", DONE);
+        long row = publish("paid", "{'orderId': 'W-late', 'amount': 2, 'reference': 'late'}", MessageState.WAITING);
+        show("/" + row, "Delivery attempts");
+        assertThat(texts(".diagnosis").get(0))
+                .startsWith("The instance with this message's key has ended")
+                .contains(ended, "refund", "parked as a leftover");
+        browser.wholePictures("message-late");
+
+        String next = begin("order", "W-late");
+
+        soon().until(() -> inbox.get(row).orElseThrow().state() == PARKED);
+        show("/" + row, "Delivery attempts");
+        assertThat(texts(".diagnosis").get(0)).contains(ended, "refund", "A retry delivers it to instance " + next);
+        browser.wholePictures("message-leftover");
+        press("Retry");
+        assertThat(texts("dialog[open]").get(0)).contains("Instance " + next + " gets this message");
+        browser.click(By.cssSelector("dialog .main"));
+        soon().until(() -> inbox.get(row).orElseThrow().state() == DONE);
+        assertThat(bookings).filteredOn("W-late"::equals).hasSize(2);
     }
 
     @Test

@@ -8,6 +8,8 @@ import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Reason;
 import io.github.flowablepubsub.store.InboxRow;
 import java.util.Date;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +26,20 @@ import org.jspecify.annotations.Nullable;
 record Leftovers(Receivers receivers) {
 
     @Nullable
-    Undelivered check(TriggerChecks.Subject subject, Fanout.Target target) {
+    Undelivered check(TriggerChecks.Subject subject) {
         InboxRow row = subject.row();
-        return row == null || Receivers.execution(target.to()) == null
-                ? null
-                : check(subject.channel().config(), row, new Callers(receivers).of(target.to()));
+        Callers callers = subject.callers();
+        if (row == null || callers == null) {
+            return null;
+        }
+        Stream<Hierarchy> waiting = subject.found().receivers().stream()
+                .filter(to -> Receivers.execution(to) != null)
+                .map(callers::of);
+        return Stream.concat(waiting, subject.lookedUp().stream().map(callers::ofProcess))
+                .map(receiver -> check(subject.channel().config(), row, receiver))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     private @Nullable Undelivered check(ChannelConfig channel, InboxRow row, Hierarchy receiver) {

@@ -65,7 +65,7 @@ public final class ReceiverQueries {
             return null;
         }
         try {
-            return search.checks().beforeTrigger(channel, search.peek(channel, reading, wait), null, wait, null);
+            return search.checks().beforeTrigger(channel, search.peek(channel, reading, wait), null, wait, null, null);
         } catch (RuntimeException e) {
             String problem = explain(e, channel, events.events());
             return Outcome.undelivered(Reason.UNREADABLE, ErrorText.of(problem));

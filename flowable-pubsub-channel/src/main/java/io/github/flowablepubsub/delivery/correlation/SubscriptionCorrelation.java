@@ -56,7 +56,8 @@ final class SubscriptionCorrelation implements Correlation {
                 throw new LostRaceException("An event was deployed again while the message was read");
             }
         }
-        Outcome rejection = checks.beforeTrigger(channel, found, pending.row(), pending.enteredFor(), turn);
+        Outcome rejection =
+                checks.beforeTrigger(channel, found, pending.row(), pending.enteredFor(), turn, locks.callers());
         if (rejection != null) {
             return rejection;
         }

@@ -56,6 +56,7 @@ public final class TriggerChecks {
      * @param reopened null unless the stage is {@code REOPENED}
      * @param turn null if the row is
      * @param lookedUp the process instances that a look-up has found
+     * @param callers those of the locked receivers; null if the row is
      */
     record Subject(
             RegisteredChannel channel,
@@ -64,7 +65,8 @@ public final class TriggerChecks {
             @Nullable EnteredFor entered,
             @Nullable InboxMessage reopened,
             @Nullable Turn turn,
-            List<String> lookedUp) {
+            List<String> lookedUp,
+            @Nullable Callers callers) {
 
         Subject(
                 RegisteredChannel channel,
@@ -73,7 +75,7 @@ public final class TriggerChecks {
                 @Nullable EnteredFor entered,
                 @Nullable InboxMessage reopened,
                 @Nullable Turn turn) {
-            this(channel, found, row, entered, reopened, turn, List.of());
+            this(channel, found, row, entered, reopened, turn, List.of(), null);
         }
     }
 
@@ -98,7 +100,7 @@ public final class TriggerChecks {
                 new Check(Stage.SEARCH, each(new EarlyMessages(receivers, findings, waiting)::check), List.of()),
                 new Check(Stage.TRIGGER, EnteredFor::waitIsGone, List.of(Action.DELIVER)),
                 // Before the model's checks, because a retry overrules it whatever the message was parked for.
-                new Check(Stage.TRIGGER, each(new Leftovers(receivers)::check), List.of(Action.RETRY, Action.DELIVER)),
+                new Check(Stage.TRIGGER, new Leftovers(receivers)::check, List.of(Action.RETRY, Action.DELIVER)),
                 // The retry of its conflict overrules it, also in later attempts. Suspicion knows that.
                 new Check(Stage.TRIGGER, suspects::check, List.of()),
                 new Check(Stage.TRIGGER, each(model::missingCorrelation), List.of(Action.DELIVER)),
@@ -127,16 +129,26 @@ public final class TriggerChecks {
             Found found,
             @Nullable InboxRow row,
             @Nullable EnteredFor entered,
-            @Nullable Turn turn) {
-        Undelivered objection =
-                run(Stage.TRIGGER, actionOf(row), new Subject(channel, found, row, entered, null, turn));
+            @Nullable Turn turn,
+            @Nullable Callers callers) {
+        Undelivered objection = run(
+                Stage.TRIGGER,
+                actionOf(row),
+                new Subject(channel, found, row, entered, null, turn, List.of(), callers));
         return objection == null ? found.rejection() : objection;
     }
 
     @Nullable
-    Undelivered beforeLookupAction(PendingMessage message, List<String> instances) {
+    Undelivered beforeLookupAction(PendingMessage message, List<String> instances, Callers callers) {
         Subject subject = new Subject(
-                message.parsed().channel(), Found.NONE, message.row(), message.enteredFor(), null, null, instances);
+                message.parsed().channel(),
+                Found.NONE,
+                message.row(),
+                message.enteredFor(),
+                null,
+                null,
+                instances,
+                callers);
         return run(Stage.TRIGGER, actionOf(message.row()), subject);
     }
 

@@ -4,93 +4,44 @@ import static io.github.flowablepubsub.lab.Lab.eventually;
 import static io.github.flowablepubsub.lab.Models.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxFilter;
-import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Reason;
-import io.github.flowablepubsub.lab.ChannelCleanup;
 import io.github.flowablepubsub.lab.InboxTable.Row;
-import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.StatementHook;
 import io.github.flowablepubsub.operations.InboxBulk;
-import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
+import io.github.flowablepubsub.server.SubscriptionOptions;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.flowable.engine.RuntimeService;
-import org.flowable.engine.TaskService;
-import org.flowable.engine.delegate.JavaDelegate;
-import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.flowable.common.engine.impl.history.HistoryLevel;
+import org.flowable.common.engine.impl.runtime.Clock;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks what becomes of a buffered message when its key is used again by a new instance. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class LeftoverContract {
-
-    private static final String BY_TYPE = "{\"jsonField\": \"type\"}";
-    private static final String BOOK = Models.service("book", "book");
-
-    /** The instance of each booking. */
-    private final List<String> booked = new CopyOnWriteArrayList<>();
-
-    private final StatementHook statements = new StatementHook();
-    private final Lab lab;
-    private final RuntimeService runtime;
-    private final PubSubInboxService operator;
-
-    @RegisterExtension
-    final ChannelCleanup cleanup;
-
-    private int tests;
-
-    /** The name of the current test's topic, channel and process, and its customer's key. */
-    private String name;
+/** Checks what becomes of an undelivered message when its key is used again by a new instance. */
+abstract class LeftoverContract extends ReturningCustomers {
 
     LeftoverContract(TestDatabase kind) {
-        JavaDelegate book = execution -> booked.add(execution.getProcessInstanceId());
-        lab = Lab.start(kind, Map.of("book", book));
-        cleanup = new ChannelCleanup(() -> lab);
-        runtime = lab.node.engine.getRuntimeService();
-        operator = lab.node.pubsub.inbox();
-        ((ProcessEngineConfigurationImpl) lab.node.engine.getProcessEngineConfiguration())
-                .getSqlSessionFactory()
-                .getConfiguration()
-                .addInterceptor(statements);
-        lab.node.deployEvents(Map.of("p.event", Models.event("paid"), "c.event", Models.event("cancelled")));
-    }
-
-    @BeforeEach
-    void nextCustomer() {
-        name = "plan" + ++tests;
-        booked.clear();
-    }
-
-    @AfterEach
-    void endFaults() {
-        statements.end();
-    }
-
-    @AfterAll
-    void close() {
-        lab.close();
+        super(kind, HistoryLevel.AUDIT);
     }
 
     @Test
     void aSecondPaymentIsParkedWhenTheCustomerReturnsAndARetryBooksIt() {
-        deployPlan("{}");
-        String first = paidPlan();
-        Row second = publish("paid", "WAITING");
+        deployPlan("{\"deduplication\": {\"key\": \"none\"}}");
+        String payment = body("paid");
+        String first = lab.startOrder(name, name);
+        lab.inbox.messageInState(lab.publish(name, payment), "DONE");
+        Row second = lab.inbox.messageInState(lab.publish(name, payment), "WAITING");
 
         String next = lab.startOrder(name, name);
 
@@ -98,7 +49,7 @@ abstract class LeftoverContract {
         assertThat(booked).containsExactly(first);
         assertThat(parked.error()).contains(first, next, "policy.parking.onLeftover", "event paid");
         assertThat(operator.diagnose(parked.id()).orElseThrow().nextStep())
-                .contains("Discard it", "A retry delivers it")
+                .contains("refund", "Discard it", "A retry delivers it to instance " + next)
                 .doesNotContainIgnoringCase("fix");
 
         assertThat(operator.retry(seen(parked), "anna")).isInstanceOf(RepairResult.Done.class);
@@ -110,8 +61,7 @@ abstract class LeftoverContract {
     void anOperatorsChoiceOfTheReceiverBooksALeftover() {
         deployPlan("{}");
         String first = paidPlan();
-        // An equal body would be refused as a copy.
-        Row second = lab.inbox.messageInState(lab.publish(name, body("paid").replace("}", ", \"n\": 2}")), "WAITING");
+        Row second = publish("paid", "WAITING");
         String next = lab.startOrder(name, name);
 
         assertThat(operator.deliver(seen(leftover(second)), next, "anna")).isInstanceOf(RepairResult.Done.class);
@@ -143,8 +93,7 @@ abstract class LeftoverContract {
         runtime.deleteProcessInstance(first, "cancelled");
         String next = lab.startOrder(name, name);
         leftover(second);
-        // With an equal body, this would be a copy of the leftover.
-        lab.inbox.messageInState(lab.publish(name, body("paid").replace("}", ", \"month\": 2}")), "DONE");
+        publish("paid", "DONE");
 
         operator.retry(seen(second), "anna");
         lab.inbox.messageInState(second.messageId(), "WAITING");
@@ -322,6 +271,246 @@ abstract class LeftoverContract {
     }
 
     @Test
+    void aLeftoverIsParkedAfterAReleaseHasRenamedItsActivity() {
+        deployPlan("{}");
+        String first = paidPlan();
+        Row second = publish("paid", "WAITING");
+        lab.node.deployProcess(Models.chain(name, Models.catchEvent("renamed", "paid"), BOOK));
+
+        lab.startOrder(name, name);
+
+        leftover(second);
+        assertThat(booked).containsExactly(first);
+    }
+
+    @Test
+    void ofTwoPausedMessagesOnlyTheOneFromBeforeTheNewInstanceIsParked() {
+        deployPlan("{}");
+        String first = paidPlan();
+        operator.pause(channel(), ChannelPause.Scope.DELIVERY, "anna", "maintenance");
+        Row stray = publish("paid", "OPEN");
+        String next = lab.startOrder(name, name);
+        Row own = publish("paid", "OPEN");
+
+        operator.resume(channel(), "anna", null);
+
+        leftover(stray);
+        lab.done(own);
+        assertThat(booked).containsExactly(first, next);
+    }
+
+    @Test
+    void aMessageThatFailedInTheEarlierInstanceIsParked() {
+        lab.channel(name, "{\"retry\": {\"initialDelay\": \"PT1H\", \"maxDelay\": \"PT1H\"}}", BY_TYPE);
+        String check = "<serviceTask id=\"check\" flowable:expression=\"${checked}\"/>";
+        lab.node.deployProcess(Models.chain(name, Models.catchEvent("wait", "paid"), check, BOOK));
+        Map<String, Object> healthy = Map.of("auftragId", name, "checked", true);
+        String first = lab.startProcess(name, healthy);
+        publish("paid", "DONE");
+        String broken = lab.startOrder(name, name);
+        String failing = lab.publish(name, body("paid"));
+        eventually("it fails", () -> !rows("REASON_ = 'PROCESS_FAILED'").isEmpty());
+        runtime.deleteProcessInstance(broken, "cancelled");
+        lab.startProcess(name, healthy);
+
+        lab.inbox.age(failing, Duration.ofHours(1));
+
+        leftover(rows("MESSAGE_ID_ = '" + failing + "'").get(0));
+        assertThat(booked).containsExactly(first);
+    }
+
+    @Test
+    void aLookupsLeftoverIsParkedAndARetryBooksIt() {
+        deployLookup();
+        String first = paidPlan();
+        Row second = publish("paid", "WAITING");
+
+        String next = lab.startOrder(name, name);
+
+        leftover(second);
+        assertThat(booked).containsExactly(first);
+        assertThat(diagnosis(second).nextStep()).contains("A retry delivers it to instance " + next);
+        operator.retry(seen(second), "anna");
+        lab.done(second);
+        assertThat(booked).containsExactly(first, next);
+    }
+
+    @Test
+    void aLookupDeliversWhatWasPublishedAfterTheMessageThatStartedTheNewInstance() {
+        deployLookup();
+        paidPlan();
+        operator.pause(channel(), ChannelPause.Scope.DELIVERY, "anna", "maintenance");
+        publish("placed", "OPEN");
+        Row payment = publish("paid", "OPEN");
+
+        operator.resume(channel(), "anna", null);
+
+        assertThat(outcome(payment).state()).isEqualTo("DONE");
+        assertThat(booked).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void theBusinessKeyShowsALeftoverAfterRetention() {
+        deployPlan("{}");
+        String first = startWithBusinessKey(name);
+        Row delivered = publish("paid", "DONE");
+        Row second = publish("paid", "WAITING");
+        lab.inbox.sql("delete from FLW_PUBSUB_INBOX where ID_ = " + delivered.id());
+
+        startWithBusinessKey(name);
+
+        assertThat(leftover(second).error()).contains(first);
+        assertThat(booked).containsExactly(first);
+    }
+
+    @Test
+    void theBusinessKeyShowsALeftoverOfAnInstanceThatGotNoMessage() {
+        deployPlan("{}");
+        runtime.deleteProcessInstance(startWithBusinessKey(name), "cancelled");
+        Row late = publish("paid", "WAITING");
+
+        startWithBusinessKey(name);
+
+        leftover(late);
+        assertThat(booked).isEmpty();
+    }
+
+    @Test
+    void theBusinessKeyOfAnotherProcessOrOfOwnCallsShowsNoLeftover() {
+        lab.node.deployProcess(Models.chain(name + "-quote"));
+        startWithBusinessKey(name + "-quote");
+        String parent = deployCaller(2);
+        List<Row> early = List.of(publish("paid", "WAITING"), publish("paid", "WAITING"));
+
+        startWithBusinessKey(parent);
+
+        early.forEach(row -> assertThat(outcome(row).state()).isEqualTo("DONE"));
+        assertThat(booked).hasSize(2);
+    }
+
+    @Test
+    void aMessageThatIsPublishedJustAfterTheStartIsDeliveredHoweverOldItsRowSeems() {
+        deployCheckedPlan("{}");
+        String first = lab.startOrder(name, name);
+        completeTask(first);
+        publish("paid", "DONE");
+        String next = lab.startOrder(name, name);
+        Row own = publish("paid", "WAITING");
+        lab.inbox.age(own.messageId(), Duration.ofMinutes(1));
+
+        completeTask(next);
+
+        assertThat(outcome(own).state()).isEqualTo("DONE");
+        assertThat(booked).containsExactly(first, next);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMessageForAnotherProcessWithTheSameActivityIsDelivered(boolean rowOfEarlierRelease) {
+        deployPlan("{}");
+        lab.node.deployProcess(Models.chain(name + "-invoice", Models.catchEvent("wait", "paid"), BOOK));
+        String plan = paidPlan();
+        if (rowOfEarlierRelease) {
+            forgetDefinitionOf(plan);
+        }
+        Row early = publish("paid", "WAITING");
+
+        String invoice = lab.startOrder(name + "-invoice", name);
+
+        assertThat(outcome(early).state()).isEqualTo("DONE");
+        assertThat(booked).containsExactly(plan, invoice);
+    }
+
+    @Test
+    void aRowOfAnEarlierReleaseShowsALeftover() {
+        deployPlan("{}");
+        forgetDefinitionOf(paidPlan());
+        Row second = publish("paid", "WAITING");
+
+        lab.startOrder(name, name);
+
+        leftover(second);
+    }
+
+    private void forgetDefinitionOf(String instance) {
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set TRIGGERED_ = '[[\"%s\",\"wait\"]]' where INSTANCE_ID_ = '%1$s'"
+                .formatted(instance));
+    }
+
+    @Test
+    void aTestsClockNeitherMakesNorHidesALeftover() {
+        deployPlan("{}");
+        String first = paidPlan();
+        Row stray = publish("paid", "WAITING");
+        Clock clock = lab.node.engine.getProcessEngineConfiguration().getClock();
+        clock.setCurrentTime(Date.from(Instant.now().plus(Duration.ofDays(30))));
+        try {
+            String next = lab.startOrder(name, name);
+
+            leftover(stray);
+            publish("paid", "DONE");
+            assertThat(booked).containsExactly(first, next);
+        } finally {
+            clock.reset();
+        }
+    }
+
+    @Test
+    void aLeftoverIsDiscardedIfThePolicySaysSo() {
+        deployPlan("{\"parking\": {\"onLeftover\": \"discard\"}}");
+        String first = paidPlan();
+        Row second = publish("paid", "WAITING");
+
+        String next = lab.startOrder(name, name);
+
+        assertThat(lab.inbox.messageInState(second.messageId(), "DISCARDED").reason())
+                .isEqualTo("LEFTOVER");
+        publish("paid", "DONE");
+        assertThat(booked).containsExactly(first, next);
+    }
+
+    @Test
+    void withAfterCorrelationALeftoverGoesToTheDeadLetterTopic() {
+        String first = strayWithAfterCorrelation("");
+        String next = lab.startOrder(name, name);
+
+        operator.resume(channel(), "anna", null);
+
+        eventually("it is gone", () -> lab.server.stats(name + "-sub").unacked() == 0);
+        assertThat(lab.server.stats(name + "-sub").deadLettered()).isOne();
+        assertThat(booked).containsExactly(first);
+        publish("paid", "DONE");
+        assertThat(booked).containsExactly(first, next);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"discard, DISCARDED, 1", "deliver, DONE, 2"})
+    void withAfterCorrelationThePolicyAcksALeftover(String onLeftover, String state, int bookings) {
+        strayWithAfterCorrelation(", \"parking\": {\"onLeftover\": \"" + onLeftover + "\"}");
+        lab.startOrder(name, name);
+
+        operator.resume(channel(), "anna", null);
+
+        eventually("it is gone", () -> lab.server.stats(name + "-sub").unacked() == 0);
+        assertThat(rows("true")).extracting(Row::state).containsExactly("DONE", state);
+        assertThat(booked).hasSize(bookings);
+    }
+
+    /** Returns an instance that has ended, and leaves a further payment for it in the paused channel. */
+    private String strayWithAfterCorrelation(String morePolicy) {
+        lab.server.createTopic(name + "-dead");
+        lab.server.createSubscription(name + "-dead-sub", name + "-dead");
+        SubscriptionOptions options = SubscriptionOptions.DEFAULT.withDeadLetterTopic(name + "-dead", 5);
+        lab.channel(name, "{\"ack\": \"afterCorrelation\"" + morePolicy + "}", BY_TYPE, options);
+        lab.node.deployProcess(Models.chain(name, Models.catchEvent("wait", "paid"), BOOK));
+        String first = paidPlan();
+        operator.pause(channel(), ChannelPause.Scope.DELIVERY, "anna", "maintenance");
+        lab.publish(name, body("paid"));
+        awaitNextPublishTime();
+        return first;
+    }
+
+    @Test
     void earlyMessagesOfAFirstKeyAreDelivered() {
         lab.channel(name, "{}", BY_TYPE);
         lab.node.deployProcess(
@@ -367,12 +556,12 @@ abstract class LeftoverContract {
         publish("signedUp" + name, "DONE");
         publish("cancelled", "DONE");
         Row second = publish("cancelled", "WAITING");
-        ChannelId channel = new ChannelId(name, "");
-        operator.pause(channel, ChannelPause.Scope.DELIVERY, "anna", "to forge a batch");
+        operator.pause(channel(), ChannelPause.Scope.DELIVERY, "anna", "to forge a batch");
         publish("signedUp" + name, "OPEN");
         lab.inbox.sql("update FLW_PUBSUB_INBOX set PUBLISHED_AT_ = current_timestamp where ID_ >= " + second.id());
+        awaitNextPublishTime();
 
-        operator.resume(channel, "anna", null);
+        operator.resume(channel(), "anna", null);
 
         leftover(second);
     }
@@ -430,9 +619,14 @@ abstract class LeftoverContract {
         assertThat(booked).containsExactly(first, next);
     }
 
-    @Test
-    void aMessageWhoseReceiverAlreadyWaitsIsNotChecked() {
-        deployPlan("{}");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMessageWhoseReceiverAlreadyWaitsIsNotChecked(boolean byLookup) {
+        if (byLookup) {
+            deployLookup();
+        } else {
+            deployPlan("{}");
+        }
         AtomicInteger checks = new AtomicInteger();
         statements.begin(StatementHook.Fault.TIMES_OUT, sql -> isCheck(sql) && checks.incrementAndGet() > 0);
 
@@ -442,26 +636,19 @@ abstract class LeftoverContract {
         assertThat(checks).hasValue(0);
     }
 
-    /** Publish times have a resolution of one millisecond. */
-    private static void awaitNextPublishTime() {
-        long last = System.currentTimeMillis();
-        eventually("the clock advances", () -> System.currentTimeMillis() > last);
+    private long running() {
+        return runtime.createProcessInstanceQuery().processDefinitionKey(name).count();
     }
 
     private static boolean isCheck(String sql) {
         return sql.contains("n.REASON_ = 'LEFTOVER'");
     }
 
-    /** Deploys a process that books one payment, and ends. */
-    private void deployPlan(String policy) {
-        lab.channel(name, policy, BY_TYPE);
-        lab.node.deployProcess(Models.chain(name, Models.catchEvent("wait", "paid"), BOOK));
-    }
-
     /** Deploys a process that calls the plan several times in a row, and returns its key. */
     private String deployCaller(int calls) {
         deployPlan("{}");
-        String call = "<callActivity id=\"call%s\" calledElement=\"%s\" flowable:inheritVariables=\"true\"/>";
+        String call = "<callActivity id=\"call%s\" calledElement=\"%s\" flowable:inheritVariables=\"true\""
+                + " flowable:inheritBusinessKey=\"true\"/>";
         lab.node.deployProcess(Models.chain(
                 name + "-caller",
                 IntStream.range(0, calls).mapToObj(i -> call.formatted(i, name)).toArray(String[]::new)));
@@ -481,52 +668,5 @@ abstract class LeftoverContract {
                         .formatted(name);
         lab.node.deployProcess(Models.chain(name, Models.catchEvent("wait", awaited), BOOK)
                 .replace("<startEvent id=\"start\"/>", start));
-    }
-
-    private String paidPlan() {
-        String instance = lab.startOrder(name, name);
-        publish("paid", "DONE");
-        return instance;
-    }
-
-    private String body(String event) {
-        return "{\"type\": \"%s\", \"auftragId\": \"%s\"}".formatted(event, name);
-    }
-
-    private Row publish(String event, String state) {
-        return lab.inbox.messageInState(lab.publish(name, body(event)), state);
-    }
-
-    /** Waits until the message is parked or delivered. */
-    private Row outcome(Row row) {
-        String ended = "ID_ = " + row.id() + " and STATE_ in ('PARKED', 'DONE')";
-        eventually("the message is parked or delivered", () -> !rows(ended).isEmpty());
-        return rows(ended).get(0);
-    }
-
-    private Row leftover(Row row) {
-        Row parked = outcome(row);
-        assertThat(parked.state() + " " + parked.reason()).isEqualTo("PARKED LEFTOVER");
-        return parked;
-    }
-
-    private List<Row> rows(String where) {
-        return lab.inbox.rows("CHANNEL_KEY_ = '" + name + "' and " + where);
-    }
-
-    private InboxMessage.Seen seen(Row row) {
-        return operator.get(row.id()).orElseThrow().seen();
-    }
-
-    private long running() {
-        return runtime.createProcessInstanceQuery().processDefinitionKey(name).count();
-    }
-
-    private void completeTask(String instance) {
-        TaskService tasks = lab.node.engine.getTaskService();
-        tasks.complete(tasks.createTaskQuery()
-                .processInstanceId(instance)
-                .singleResult()
-                .getId());
     }
 }

@@ -19,6 +19,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("rejection-is-an-outcome")
 class NoMatchDetailTest {
 
+    /** By default, a message for an ended instance is parked as a leftover instead. */
+    private static final String NO_BUFFER =
+            "{\"buffer\": {\"timeToLive\": \"PT0S\"}, \"parking\": {\"onLeftover\": \"deliver\"}}";
+
     @ParameterizedTest
     @EnumSource(
             value = TestDatabase.class,
@@ -27,7 +31,7 @@ class NoMatchDetailTest {
     void anUnmatchedMessagesErrorListsInstancesAndEarlierMessagesWithItsCorrelationKey(TestDatabase kind) {
         try (Lab lab = Lab.start(kind)) {
             lab.node.deployEvents(Map.of("f.event", Models.event("orderStarted")));
-            lab.channel("no-buffer", "{\"buffer\": {\"timeToLive\": \"PT0S\"}}", Lab.FIXED);
+            lab.channel("no-buffer", NO_BUFFER, Lab.FIXED);
             lab.node.deployProcess(
                     Models.chain("wait", Models.userTask("check"), Models.catchEvent("completion", "orderCompleted")));
             lab.node.deployProcess(Models.chain("started", Models.catchEvent("begin", "orderStarted")));
@@ -90,7 +94,7 @@ class NoMatchDetailTest {
     @Test
     void anUnmatchedMessagesErrorConsidersOnlyTheNewestMessagesWithItsCorrelationKey() {
         try (Lab lab = Lab.start(TestDatabase.POSTGRES)) {
-            lab.channel("no-buffer", "{\"buffer\": {\"timeToLive\": \"PT0S\"}}", Lab.FIXED);
+            lab.channel("no-buffer", NO_BUFFER, Lab.FIXED);
             lab.node.deployProcess(Models.chain("wait", Models.catchEvent("completion", "orderCompleted")));
             lab.startOrder("wait", "much");
             lab.inbox.messageInState(lab.publish("no-buffer", Models.completion("much", 1)), "DONE");

@@ -405,6 +405,22 @@ abstract class TimerHoldContract {
     }
 
     @Test
+    void aLeftoverHoldsNoTimerOfTheNewInstance() {
+        orders.deploy("reused", "{}");
+        lab.startOrder("reused", "customer");
+        lab.inbox.messageInState(orders.pay("reused", "customer"), "DONE");
+        String stray = lab.inbox
+                .messageInState(orders.payLate("reused", "customer"), "WAITING")
+                .messageId();
+        String next = lab.startOrder("reused", "customer");
+        assertThat(lab.inbox.messageInState(stray, "PARKED").reason()).isEqualTo("LEFTOVER");
+
+        orders.pass(next);
+
+        assertThat(orders.outcome(next)).containsExactly("cancelled");
+    }
+
+    @Test
     void aHeldBackMessageHoldsItsTimer() {
         lab.node.deployEvents(
                 Map.of("strictPaid.event", Models.event("strictPaid"), "note.event", Models.event("note")));
