@@ -168,8 +168,10 @@ final class Deliveries {
                     .flatMap(arrivals::withRow)
                     .map(older -> "yields to message " + older.name() + ", which was published earlier")
                     .orElse("yields to a timer that was due before it was published");
+        } else if (row.isCopy() && row.is("DISCARDED")) {
+            return "expires, and is discarded as a suspected resend";
         } else if (row.is("WAITING") && row.hasReason("NO_MATCH")) {
-            return "waits for a receiver";
+            return row.isCopy() ? "waits as a suspected resend" : "waits for a receiver";
         } else if (row.is("WAITING") && row.hasReason("HELD_BACK")) {
             return "waits behind an older message";
         }

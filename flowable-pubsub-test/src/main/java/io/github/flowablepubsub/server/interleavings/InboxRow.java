@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param mayHaveReceiver false only if the row waits for an event subscription that does not exist, and has not expired
  * @param untilExpiry what is left of its time to live; null if the row does not wait, or does not expire
  * @param yieldsTo the row of the older message that goes first; null if there is none
+ * @param isCopy whether the plugin suspects a resend, which it parks if it has a receiver, and otherwise discards
  */
 record InboxRow(
         long id,
@@ -22,7 +23,8 @@ record InboxRow(
         @Nullable String triggered,
         boolean mayHaveReceiver,
         @Nullable Duration untilExpiry,
-        @Nullable Long yieldsTo) {
+        @Nullable Long yieldsTo,
+        boolean isCopy) {
 
     /** The messages of a channel with one order key, which are delivered oldest first. */
     record Lane(String channel, String tenant, String orderKey) {}

@@ -30,7 +30,8 @@ record InboxRows(DataSource database) {
                         on s.EVENT_TYPE_ = k.EVENT_KEY_ and coalesce(s.CONFIGURATION_, '*') = k.CONFIGURATION_
                         where k.INBOX_ID_ = i.ID_)
                 then 1 else 0 end,
-                case when i.STATE_ = 'WAITING' then i.EXPIRES_AT_ end, current_timestamp(6), i.YIELDS_TO_
+                case when i.STATE_ = 'WAITING' then i.EXPIRES_AT_ end, current_timestamp(6), i.YIELDS_TO_,
+                i.COPY_OF_
             from FLW_PUBSUB_INBOX i order by i.PUBLISHED_AT_, i.ID_""";
 
     /** The reason is set first, because MySQL assigns from left to right. */
@@ -64,7 +65,8 @@ record InboxRows(DataSource database) {
                     found.getString(10),
                     found.getInt(11) == 1,
                     untilExpiry(found.getTimestamp(12), found.getTimestamp(13)),
-                    found.getObject(14, Long.class));
+                    found.getObject(14, Long.class),
+                    found.getObject(15) != null);
         });
     }
 

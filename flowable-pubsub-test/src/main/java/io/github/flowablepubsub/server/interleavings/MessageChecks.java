@@ -43,6 +43,15 @@ final class MessageChecks {
 
     private Optional<Problem> parked(Deliveries.Stored stored) {
         InboxRow row = stored.row();
+        if (row.isCopy() && row.hasReason("DUPLICATE_CONFLICT")) {
+            return Optional.of(problem(
+                    row,
+                    "is parked as DUPLICATE_CONFLICT",
+                    "Message " + stored.message().name()
+                            + " is equal to an earlier one, so an operator has to decide whether"
+                            + " it is a resend.\nIf it is one, name a policy.deduplication.key, which drops it. If it is a"
+                            + " separate event,\nlet the messages differ as real ones do, or set that key to none."));
+        }
         boolean expired = row.hasReason("NO_MATCH");
         if (!expired && !row.hasReason("LEFTOVER")) {
             return Optional.of(problem(row, "is parked as " + row.outcome().reason(), errorOf(row)));
@@ -144,7 +153,8 @@ final class MessageChecks {
     /** Checks a run in which nothing is left to happen for messages that still wait. */
     Optional<Problem> leftover() {
         return deliveries
-                .find(row -> row.is("WAITING") && !mayBeLeftOver(row) && !stage.plugin.discardsExpired(row))
+                .find(row ->
+                        row.is("WAITING") && !row.isCopy() && !mayBeLeftOver(row) && !stage.plugin.discardsExpired(row))
                 .map(left -> problem(
                         left.row(),
                         "is left over",
