@@ -120,6 +120,15 @@ class SystemTest {
     }
 
     @TestFactory
+    Stream<DynamicTest> aPaymentIsBookedOnceIfItsPublisherRetries() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 3)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed,
+                        () -> playRace(
+                                PublisherRetries::deployModels, nodes -> new PublisherRetries(nodes, seed).play())));
+    }
+
+    @TestFactory
     Stream<DynamicTest> theWorkThatACancellationDropsIsReported() {
         return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 3)
                 .mapToObj(seed -> DynamicTest.dynamicTest(

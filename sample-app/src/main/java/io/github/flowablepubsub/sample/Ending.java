@@ -46,6 +46,10 @@ public final class Ending {
         messages.add(new OfMessage(messageId, "PARKED", reason, 0, words));
     }
 
+    void discarded(String messageId, String words) {
+        messages.add(new OfMessage(messageId, "DISCARDED", null, 0, words));
+    }
+
     void invoiced(String auftragId, int positionen, String words) {
         orders.add(new OfOrder(auftragId, positionen, Progress.ENDED, words));
     }

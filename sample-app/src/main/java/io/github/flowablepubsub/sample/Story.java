@@ -87,9 +87,9 @@ class Story {
      */
     private void publishAgain(Ending ending, String order) {
         String again = provider.complete(order, 3000);
-        ending.parked(again, "NO_MATCH", "same text again, order is through");
+        ending.discarded(again, "same text again, order is through");
         stage.say("This Pub/Sub delivers a message once, so the same text is published again.");
-        stage.say("That is a new message with a new id. Nobody waits for it any more, and it is parked.");
+        stage.say("It has a new id, but looks like a resend. Nobody waits for it any more, and it is discarded.");
     }
 
     private void unknownOrder(Ending ending, String order) {

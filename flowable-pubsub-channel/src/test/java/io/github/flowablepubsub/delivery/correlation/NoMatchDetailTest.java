@@ -82,7 +82,7 @@ class NoMatchDetailTest {
     }
 
     private static String detail(Lab lab, String key) {
-        InboxTable.Row row = lab.inbox.messageInState(lab.publish("no-buffer", Models.completion(key, 2)), "PARKED");
+        InboxTable.Row row = lab.inbox.messageInState(lab.publishNew("no-buffer", Models.completion(key, 2)), "PARKED");
         assertThat(row.reason()).isEqualTo("NO_MATCH");
         return String.valueOf(row.error());
     }

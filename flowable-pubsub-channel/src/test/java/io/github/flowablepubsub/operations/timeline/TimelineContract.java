@@ -168,7 +168,7 @@ abstract class TimelineContract {
 
     private long complete(String key, String state) {
         return lab.inbox
-                .messageInState(lab.publish("completions", Models.completion(key, 1)), state)
+                .messageInState(lab.publishNew("completions", Models.completion(key, 1)), state)
                 .id();
     }
 
