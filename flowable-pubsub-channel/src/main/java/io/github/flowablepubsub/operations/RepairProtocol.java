@@ -211,7 +211,10 @@ record RepairProtocol(
         }
         if (row != null && wasOnlyPolled(row, seen)) {
             // The row's lock keeps the sweep from opening the row for its next offer.
-            if (session.inbox().lock(MessageState.WAITING, List.of(row.id())).isEmpty()) {
+            if (inLane
+                    && session.inbox()
+                            .lock(MessageState.WAITING, List.of(row.id()))
+                            .isEmpty()) {
                 return null;
             }
         } else if (row == null || !row.seen().equals(seen)) {
@@ -253,7 +256,7 @@ record RepairProtocol(
     }
 
     /** Locks the row itself: operators change a parked row, and new receivers a waiting one, without its lane. */
-    static boolean lockUnchanged(InboxSession session, InboxMessage row) {
+    private static boolean lockUnchanged(InboxSession session, InboxMessage row) {
         return !session.inbox().lock(row.state(), List.of(row.id())).isEmpty()
                 && current(session, row).seen().equals(row.seen());
     }

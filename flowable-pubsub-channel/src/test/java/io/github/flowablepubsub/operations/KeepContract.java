@@ -240,6 +240,27 @@ public interface KeepContract {
         }
     }
 
+    /** If each took its own row first, both would fail at the other's, in every try. */
+    @Test
+    default void twoOperatorsWhoKeepOppositeCopiesInLockstepBookOnce() {
+        Payments payments = new Payments(lab(), "keep-lockstep");
+        long waiting = payments.publish("A", "first", "WAITING");
+        Seen second = payments.seen(payments.publish("A", "second", "PARKED"));
+        payments.inbox.park(payments.seen(waiting), "erika", "unclear");
+        Seen first = payments.seen(waiting);
+        String order = payments.startOrder("A");
+        Lockstep lockstep = new Lockstep(lab());
+        List<RepairResult> results = new CopyOnWriteArrayList<>();
+
+        race(
+                () -> results.add(lockstep.run(() -> payments.keep(first, second))),
+                () -> results.add(lockstep.run(() -> payments.keep(second, first))));
+
+        assertThat(results).hasOnlyElementsOfTypes(Done.class, NotAsSeen.class);
+        assertThat(payments.settled(first.id(), second.id())).containsExactlyInAnyOrder("DONE", "DISCARDED");
+        assertThat(payments.bookings(order)).isOne();
+    }
+
     @Test
     @Tag("extended")
     default void keepBooksOnceWhileTheOtherCopyFindsItsReceiver() {
