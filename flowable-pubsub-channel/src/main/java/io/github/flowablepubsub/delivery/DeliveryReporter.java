@@ -151,6 +151,15 @@ public final class DeliveryReporter {
         return Objects.requireNonNullElse(change.error(), ErrorText.of(""));
     }
 
+    private static String adviceFor(@Nullable Reason parkedAs) {
+        if (parkedAs == Reason.LEFTOVER) {
+            return "Discard it, after a refund if it calls for one. Only if it is meant for a new instance, retry it";
+        }
+        return parkedAs == Reason.DUPLICATE_CONFLICT
+                ? "Discard it if it is a copy. Only if it is a separate event, retry it"
+                : "Fix the cause, then retry it";
+    }
+
     private void log(InboxRow row, RowChange change, boolean deadLetterJob) {
         Reason reason = change.reason();
         if (change.state() == MessageState.DONE) {
@@ -175,9 +184,7 @@ public final class DeliveryReporter {
                     row.describe(),
                     row.attemptNumber(),
                     detail,
-                    reason == Reason.LEFTOVER
-                            ? "Discard it, after a refund if it calls for one. Only if it is meant for a new instance, retry it"
-                            : "Fix the cause, then retry it",
+                    adviceFor(reason),
                     deadLetterJob ? "move its dead-letter job" : "with PubSubInboxService",
                     framesOfFirstFailure(row, change));
         } else if (change.raisesAlert()) {

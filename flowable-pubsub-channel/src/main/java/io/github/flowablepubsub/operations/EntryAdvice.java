@@ -15,7 +15,7 @@ record EntryAdvice(InboxMessage message, @Nullable InboxMessage entered, boolean
     String nextStep() {
         boolean parked = message.state() == MessageState.PARKED;
         String discard = ", discard this message. Otherwise "
-                + (parked ? "retry it once its instance waits." : "leave it waiting.");
+                + (parked ? "retry it, and then its conflict." : "retry it once parked.");
         if (entered == null) {
             return "The entered message is no longer in the inbox. If your own systems show that "
                     + (broadcast ? "every listener has this event" : "this event was processed") + discard;

@@ -224,12 +224,12 @@ record MessageDrafts(EventDefinitions definitions) {
     private static String ifRealMessageComes(RegisteredChannel channel, String event) {
         ChannelPolicy.DeduplicationPolicy policy = channel.config().policy().deduplication();
         DeduplicationKey key = channel.options().deduplication(event);
-        String asNew = "is delivered if a receiver then waits for it. " + withoutReceiver(channel, event);
+        String suspected =
+                "the first message with this event and key is parked as a conflict if a receiver waits for it. "
+                        + withoutReceiver(channel, event);
+        String within = "If the real message comes within " + DurationText.of(policy.window());
         if (!key.isNamed()) {
-            String unless = key.type() == DeduplicationKey.Type.AUTO
-                    ? ", unless you have entered its CloudEvents source and id, or its flowable-event-id. Without those, it "
-                    : ". It ";
-            return "If the real message still comes, it is not recognized as a duplicate" + unless + asNew;
+            return within + ", it is not delivered: " + suspected;
         }
         String condition =
                 switch (key.type()) {
@@ -254,8 +254,7 @@ record MessageDrafts(EventDefinitions definitions) {
         if (channel.config().isBroadcast(event)) {
             recognized = conflict + ", because other listeners may still need it";
         }
-        return "If the real message comes within " + DurationText.of(policy.window()) + condition + ", it is "
-                + recognized + ". Any other copy " + asNew;
+        return within + condition + ", it is " + recognized + ". Failing that, " + suspected;
     }
 
     private static String withoutReceiver(RegisteredChannel channel, String event) {

@@ -43,10 +43,13 @@ public record CopyRule(InboxSession session, InboxMessage message, Set<String> e
                 own.dedupKey() == null ? Optional.empty() : withSameDeduplicationKey(predecessors);
         return sameKey.map(copy -> conflictWith(copy.id(), copy.state()))
                 .or(() -> relatives.rivalTwin(suspectsResends).map(copy -> conflictWith(copy.id(), copy.state())))
-                .or(() -> relatives
-                        .entry()
-                        .map(entry -> RowChange.parked(Reason.DUPLICATE_CONFLICT, Suspicion.realMessageOf(entry))))
+                .or(() -> relatives.entry().map(entry -> conflictWithEntry(own, entry)))
                 .orElseGet(() -> EnteredMessages.conflict(session, message.id(), events));
+    }
+
+    private RowChange conflictWithEntry(Relative own, long entry) {
+        Suspicion.link(session, own, own.copyOf(), entry);
+        return RowChange.parked(Reason.DUPLICATE_CONFLICT, Suspicion.realMessageOf(entry));
     }
 
     /**

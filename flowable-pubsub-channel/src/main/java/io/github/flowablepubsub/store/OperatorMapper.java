@@ -170,7 +170,7 @@ public interface OperatorMapper {
      * <ul>
      *   <li>for each given channel that is not paused, how long its first open row has been due
      *   <li>across all channels, the time since receipt of the first parked row, and of the first waiting row per
-     *       reason
+     *       reason that is no suspected resend
      * </ul>
      */
     List<Oldest> oldest(Collection<ChannelId> channels);

@@ -71,14 +71,18 @@ public record Suspicion(@Nullable Long original, @Nullable Long entry, @Nullable
             return;
         }
         Relative own = relatives.own();
+        link(session, own, original, entry);
+        if (original != null && own.eventKey() != null) {
+            session.openHeldBack(own.lane(), own.eventKey());
+        }
+    }
+
+    static void link(InboxSession session, Relative own, @Nullable Long original, @Nullable Long entry) {
         if (!Objects.equals(own.copyOf(), original) || !Objects.equals(own.enteredAs(), entry)) {
             session.copies().link(own.id(), original, entry);
             if (entry != null) {
                 session.copies().closeEntry(entry);
             }
-        }
-        if (original != null && own.eventKey() != null) {
-            session.openHeldBack(own.lane(), own.eventKey());
         }
     }
 }

@@ -256,7 +256,7 @@
         union all select 'WAITING' STATE_, <include refid="age"/> from (
             select RECEIVED_AT_ AT_ from ${prefix}FLW_PUBSUB_INBOX
             <if test="_databaseId == 'mysql'">force index (FLW_PUBSUB_INBOX_WALK)</if>
-            where STATE_ = 'WAITING' and ID_ > 0 and REASON_ = '${reason}'
+            where STATE_ = 'WAITING' and ID_ > 0 and REASON_ = '${reason}' and COPY_OF_ is null
             order by STATE_, REASON_, ID_ limit 1) w_${reason}
     </sql>
 

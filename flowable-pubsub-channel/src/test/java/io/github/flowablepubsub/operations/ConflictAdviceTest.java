@@ -673,7 +673,7 @@ class ConflictAdviceTest {
         assertThat(adviceAfterEntry(real))
                 .startsWith("Entered row " + entry + " was delivered. If this is the same event"
                         + (channel.equals(BROADCASTS) ? " and no other listener needs it" : "")
-                        + ", discard this message. Otherwise leave it waiting.");
+                        + ", discard this message. Otherwise retry it once parked.");
         remove(entry);
         assertThat(adviceAfterEntry(real))
                 .contains("no longer in the inbox", "your own systems", "discard this message");
@@ -688,8 +688,11 @@ class ConflictAdviceTest {
         enterWithGuessedReference(PAYMENTS, MessageState.DONE);
         long instalment = publishExpired("instalment");
 
-        assertThat(adviceAfterEntry(instalment)).endsWith("Otherwise retry it once its instance waits.");
+        assertThat(adviceAfterEntry(instalment)).endsWith("Otherwise retry it, and then its conflict.");
         start("billing", order);
+        inbox.retry(message(instalment).seen(), "erika");
+        Lab.eventually("its conflict", () -> "DUPLICATE_CONFLICT"
+                .equals(message(instalment).reason()));
         retry(instalment);
 
         assertBooked(PAYMENTS, "entered", "instalment");

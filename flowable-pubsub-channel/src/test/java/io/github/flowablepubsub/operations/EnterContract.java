@@ -81,7 +81,7 @@ public interface EnterContract {
     default void concurrentSubmitsEnterAMessageOnce_andTheLateRealMessageRefersToTheEntry() {
         WaitingInstance wait = waitFor("once", "{'buffer': {'timeToLive': 'PT2H'}}");
         MessageDraft draft = draft(wait, Map.of("text", "confirmed"));
-        assertThat(draft.ifRealMessageComes()).contains("not recognized as a duplicate", "2 hours", "parked");
+        assertThat(draft.ifRealMessageComes()).contains("it is not delivered", "2 hours", "parked");
         assertThat(enter(draft, "{")).asString().contains("Refused", "can't be read");
         assertThat(enter(draft(wait, Map.of("auftragId", "once-2")))).asString().contains("No instance waits");
         assertThatThrownBy(() -> service().enter(draft.channel(), draft.id(), new byte[0], Map.of(), "erika", " "))
@@ -294,19 +294,20 @@ public interface EnterContract {
             settled(each.messageId());
         }
 
-        assertThat(lab().tasks(wait.instance()))
-                .as("the entry, and the instalment after it")
-                .isEqualTo(2);
+        assertThat(lab().tasks(wait.instance())).as("the entry").isOne();
+        assertThat(settled(third.messageId()).error()).contains("real message", "row " + entered.id());
         assertThat(settled(first.messageId()).error()).contains("row " + entered.id(), "may have stood in");
         Diagnosis diagnosis = service().diagnose(first.id()).orElseThrow();
         assertThat(diagnosis.enteredInstead()).isEqualTo(entered.id());
         assertThat(diagnosis.nextStep())
                 .contains(
-                        "Same event, and a copy reached the right instance: discard this one",
-                        "Separate events, or still needed: retry this one");
+                        "Same event, and a copy reached the right instance: discard all undelivered copies",
+                        "Separate events, such as two instalments: retry this one");
         service().discard(settled(first.messageId()).seen(), "erika", "entered");
         delivered(service().retry(settled(second.messageId()).seen(), "erika"));
-        assertThat(lab().tasks(wait.instance())).isEqualTo(3);
+        delivered(service().retry(settled(third.messageId()).seen(), "erika"));
+        settled(lab().publish(key, "{\"auftragId\": \"" + key + "-2\", \"text\": \"later\"}"));
+        assertThat(lab().tasks(wait.instance())).isEqualTo(4);
     }
 
     @Test
@@ -479,8 +480,8 @@ public interface EnterContract {
             textBlock =
                     """
             conflict | {'deduplication': {'key': 'correlationKey'}} | parked as a conflict
-            auto     | {}                                           | unless you have entered its CloudEvents source
-            none     | {'deduplication': {'key': 'none'}}           | not recognized as a duplicate. It is delivered
+            auto     | {}                                           | it is not delivered: the first message
+            none     | {'deduplication': {'key': 'none'}}           | is parked as a conflict if a receiver waits
             direct   | {'ack': 'afterCorrelation'}                  | nacked
             field    | {'deduplication': {'key': 'payload:text'}}   | you have entered its value of text, it is parked
             eventId  | {'deduplication': {'key': 'attribute:flowable-event-id'}} | flowable-event-id, it is dropped

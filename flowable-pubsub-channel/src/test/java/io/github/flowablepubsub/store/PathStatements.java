@@ -99,6 +99,7 @@ final class PathStatements {
             Lane lane = backlog.lane(kind);
             calls.put("oldestOpen, " + kind, () -> inbox.oldestOpen(lane));
             calls.put("nextWaiting, " + kind, () -> inbox.nextWaiting(lane, ""));
+            calls.put("firstInPlace, " + kind, () -> inbox.firstInPlace(lane, Backlog.EVENT));
             calls.put("oldest, open, " + kind, () -> inbox.oldest(lane, MessageState.OPEN));
             calls.put("oldest, parked, " + kind, () -> inbox.oldest(lane, MessageState.PARKED));
         }
@@ -134,6 +135,13 @@ final class PathStatements {
         calls.put("expired", () -> inbox.expired(row));
         calls.put("neighbours", () -> sql.getMapper(LeftoverMapper.class)
                 .neighbours(row.id(), String.valueOf(row.correlationKey()), List.of("instance", "root")));
+        CopyMapper copies = sql.getMapper(CopyMapper.class);
+        calls.put(
+                "related",
+                () -> copies.related(
+                        row.id(), row.correlationKey(), "", List.of(Backlog.EVENT), Relatives.Reach.LOOKALIKES));
+        calls.put("link", () -> copies.link(row.id(), busy.id(), null));
+        calls.put("closeEntry", () -> copies.closeEntry(row.id()));
         calls.put("openFrom", () -> inbox.openFrom(row, BATCH));
         calls.put("openFrom, busy", () -> inbox.openFrom(busy, BATCH));
         calls.put("hold", () -> inbox.hold(backlog.ids(Kind.BUSY)));

@@ -100,6 +100,10 @@ interface StateContract {
                 .isLessThan(Duration.ofDays(1));
         assertThat(snapshot.oldest(MessageState.WAITING)).isGreaterThan(Duration.ofDays(1000));
         assertThat(snapshot.oldest(MessageState.PARKED)).isGreaterThan(Duration.ofDays(1000));
+        fixture().inbox.sql("update FLW_PUBSUB_INBOX set COPY_OF_ = 1 where ID_ = " + rows.get(MessageState.WAITING));
+        eventually(
+                "a suspected resend to be left out",
+                () -> table.look().oldest(MessageState.WAITING).isZero());
         fixture()
                 .inbox
                 .sql("update FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = '2020-01-01 00:00:00' where STATE_ = 'OPEN'"

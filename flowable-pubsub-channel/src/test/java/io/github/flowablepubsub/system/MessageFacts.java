@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.system;
 
 import io.github.flowablepubsub.delivery.correlation.EnteredFor;
+import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
 import java.time.Instant;
@@ -125,6 +126,26 @@ final class MessageFacts {
                 .filter(other -> !reopened.equals(Span.ALWAYS) && !other.equals(this))
                 .filter(other -> other.contents().anyMatch(body -> contents().anyMatch(body::equals)))
                 .toList();
+    }
+
+    /** Returns whether this may be the first real message for an entered one. */
+    boolean followsEntry() {
+        return !id.startsWith(InboxMessage.ENTERED)
+                && othersOfKey().anyMatch(other -> other.id.startsWith(InboxMessage.ENTERED));
+    }
+
+    /** Returns whether an edit has given this message the key of one that may be its corrected resend. */
+    boolean wasEditedAfterResend() {
+        boolean gotKey = !message.content().readable() || !publishedKey().equals(content.key());
+        return wasEdited()
+                && gotKey
+                && othersOfKey().anyMatch(other -> channel.messages.indexOf(other) > channel.messages.indexOf(this));
+    }
+
+    private Stream<MessageFacts> othersOfKey() {
+        return channel.messages.stream().filter(other -> !other.equals(this)).filter(other -> other.contents()
+                .anyMatch(
+                        body -> body.key().equals(content.key()) && body.event().equals(content.event())));
     }
 
     boolean hasRivals() {

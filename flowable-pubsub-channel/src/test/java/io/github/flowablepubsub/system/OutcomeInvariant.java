@@ -282,10 +282,12 @@ final class OutcomeInvariant {
                     case PARKED_BY_OPERATOR -> message.parkedByOperator;
                     case UNREADABLE -> !message.content.readable();
                     case DUPLICATE_CONFLICT ->
-                        (mayConflict(message)
-                                        || message.replacedByEntry
-                                        || !message.twinsSinceReopening().isEmpty())
-                                && !message.conflictAccepted;
+                        message.wasEditedAfterResend()
+                                || ((mayConflict(message)
+                                                || message.followsEntry()
+                                                || !message.twinsSinceReopening()
+                                                        .isEmpty())
+                                        && !message.conflictAccepted);
                     case PROCESS_FAILED ->
                         channel.givesUp()
                                 && (journal.nodeWasStopped

@@ -30,7 +30,10 @@ final class WaitRepairs {
             script.add(
                     new EnterThenRepair(script.channel, keyless, script.message(key, "paid", Fault.NONE), dice.node()));
             return script.steps();
-        } else if (roll <= 50) {
+        } else if (roll <= 35) {
+            script.add(new EnterBefore(script.channel, real, script.message(key, "paid", Fault.NONE), dice.node()));
+            return script.steps();
+        } else if (roll <= 55) {
             script.add(new EnterBeside(script.channel, real, script.message(key, "paid", Fault.NONE), dice.node()));
             return script.steps();
         }
@@ -115,6 +118,18 @@ final class WaitRepairs {
                 driver.operator(node)
                         .edit(real, real.content().corrected(real.content().key()));
             }
+        }
+    }
+
+    /** A test step in which the real message comes after an operator has entered one with a made-up reference. */
+    record EnterBefore(ChannelSpec channel, Message real, Message entered, int node) implements Step {
+        @Override
+        public void playOn(Driver driver) {
+            driver.operator(node).enter(channel, entered, entered.name());
+            boolean wasEntered =
+                    driver.journal.channel(channel).messages.stream().anyMatch(other -> other.message.equals(entered));
+            driver.publish(channel, real);
+            driver.journal.facts(real).replacedByEntry = wasEntered;
         }
     }
 

@@ -310,7 +310,7 @@ class IncidentTest extends ConsoleFixture {
         assertThat(diagnosis("CLM-7001")).startsWith("The message damageAssessed has been overdue");
         press("Enter the message damageAssessed");
         assertThat(browser.textWith("Enter the message damageAssessed for CLM-7001"))
-                .contains("If the real message still comes, it is not recognized as a duplicate");
+                .contains("the first message with this event and key is parked as a conflict");
         By amount = By.cssSelector("dialog fieldset label:last-child input");
         browser.type(amount, "1.200,50");
         press("Preview");

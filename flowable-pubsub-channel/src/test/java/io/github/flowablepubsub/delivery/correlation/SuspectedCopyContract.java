@@ -14,6 +14,7 @@ import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.lab.InboxTable.Row;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.StatementHook;
 import io.github.flowablepubsub.operations.Diagnosis;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.RepairResult;
@@ -26,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.flowable.common.engine.impl.AbstractEngineConfiguration;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.junit.jupiter.api.AfterAll;
@@ -35,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.MDC;
 
 /** Resends payments without a deduplication key, follows the advice, and counts the bookings. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -130,6 +133,35 @@ abstract class SuspectedCopyContract {
         order.pay(30, "DONE");
 
         assertThat(order.booked).containsExactly(30, 30, 30, 30);
+    }
+
+    @Test
+    void onlyASuspectedMessageCostsAQueryForItsRelatives() {
+        Order order = new Order(Receiver.LOOP, "");
+        AtomicInteger queries = new AtomicInteger();
+        StatementHook statements = new StatementHook();
+        ((AbstractEngineConfiguration) lab.node.engine.getProcessEngineConfiguration())
+                .getSqlSessionFactory()
+                .getConfiguration()
+                .addInterceptor(statements);
+        statements.begin(StatementHook.Fault.TIMES_OUT, sql -> {
+            if (sql.contains("'SELF'")
+                    && MDC.getCopyOfContextMap() != null
+                    && MDC.getCopyOfContextMap().containsValue(order.name)) {
+                queries.incrementAndGet();
+            }
+            return false;
+        });
+
+        Row early = order.pay(30, "WAITING");
+        order.start();
+        await(early, "DONE");
+        order.pay(70, "DONE");
+        assertThat(queries).hasValue(0);
+
+        order.pay(70, "PARKED");
+        statements.end();
+        assertThat(queries).hasPositiveValue();
     }
 
     @Test

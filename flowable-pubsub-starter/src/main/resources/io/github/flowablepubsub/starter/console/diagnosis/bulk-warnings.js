@@ -3,7 +3,7 @@ import { reasonLabel } from "../text/labels.js";
 import { bold, count, phrase } from "../text/phrases.js";
 import { MIGRATE } from "./advice.js";
 
-const UNSEEN_RESEND = "Without a deduplication key, an event is processed twice if a resend is still in Pub/Sub.";
+const UNSEEN_RESEND = "Without a deduplication key, an event can be processed twice if a resend is still in Pub/Sub.";
 
 /** @type {Record<"retry" | "discard", Record<string, string>>} */
 const BY_REASON = {
@@ -14,7 +14,6 @@ const BY_REASON = {
     MISSING_FIELD: "If you have ignored the finding, the process uses each earlier value again.",
     ERASES_VARIABLE: "If you have ignored the finding, each variable becomes null.",
     MISSING_CORRELATION: "A message is parked again if a wait without a correlation parameter would still get it.",
-    NO_MATCH: "If one was entered manually before it arrived, it may be processed twice.",
     NO_EVENT_DEFINITION:
       "First discard messages whose copy under another event has reached, or can still reach, their instance.",
     DEAD_LETTERED: "A retry delivers these messages here. First find out why their consumer nacked them.",

@@ -15,6 +15,7 @@ import {
   keepsKey,
   missOf,
   repeatsDelivered,
+  waitsAsResend,
 } from "./messages.js";
 import { lastEnded } from "./order.js";
 
@@ -65,7 +66,7 @@ export function missedMessage({ messages, entries, waiting, order }) {
  */
 export function lateMessage(facts) {
   const last = lastEnded(facts);
-  const [message] = facts.messages;
+  const message = facts.messages.find((each) => !waitsAsResend(each));
   if (!last || !message || !isUnreceived(message) || message.state === "OPEN") {
     return undefined;
   }

@@ -45,6 +45,14 @@ export function repeatsDelivered({ deliveredCopies }) {
 }
 
 /**
+ * Whether a message waits as a suspected resend, which needs no action.
+ * @param {MessageDetails} message
+ */
+export function waitsAsResend({ state, diagnosis }) {
+  return state === "WAITING" && diagnosis.mayRepeat !== undefined;
+}
+
+/**
  * The messages to compare this one with: a later one with its event and key, or the others of its conflict.
  * @param {MessageDetails} message
  */
