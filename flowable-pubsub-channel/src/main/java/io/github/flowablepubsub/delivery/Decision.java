@@ -42,6 +42,12 @@ public final class Decision {
      */
     static final Duration POLL_INTERVAL = Duration.ofHours(1);
 
+    /**
+     * How often a waiting resend asks whether its original was discarded, so that it must take its place. Once retention
+     * has removed that row, nothing tells it from a delivered one.
+     */
+    private static final Duration RESEND_POLL = Duration.ofDays(1);
+
     /** How often a yielding message asks again if nothing will wake it. */
     private static final Backoff YIELD_POLL = new Backoff(Duration.ofMillis(200), 1.5, Duration.ofSeconds(5));
 
@@ -175,7 +181,10 @@ public final class Decision {
     private static RowChange withAlert(RowChange change, OffsetDateTime next, Facts facts, @Nullable Duration after) {
         WaitTimes running = facts.row().waiting();
         WaitTimes waiting = running == null ? new WaitTimes(facts.now(), null) : running;
-        if (after == null || facts.copyOf() != null || waiting.alarmedAt() != null) {
+        if (facts.copyOf() != null) {
+            return change.withNextAttempt(Comparators.min(next, facts.now().plus(RESEND_POLL)))
+                    .withWaitTimes(waiting);
+        } else if (after == null || waiting.alarmedAt() != null) {
             return change.withWaitTimes(waiting);
         }
         OffsetDateTime at = waiting.since().plus(after);

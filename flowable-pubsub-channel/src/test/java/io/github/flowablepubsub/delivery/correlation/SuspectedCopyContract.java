@@ -202,6 +202,20 @@ abstract class SuspectedCopyContract {
     }
 
     @Test
+    void aWaitingResendRaisesTheAlertOnceItsOriginalIsDiscarded() {
+        Order order = new Order(Receiver.LOOP, "");
+        Row original = order.pay(30, "WAITING");
+        expire(original, "PARKED");
+        Row resend = order.pay(30, "WAITING");
+
+        discard(original);
+        lab.inbox.age(resend.messageId(), Duration.ofDays(2));
+
+        Lab.eventually("its alert", () -> message(resend).alarmedAt() != null);
+        expire(resend, "PARKED");
+    }
+
+    @Test
     void aParkedOriginalIsDeliveredByItsRetry_althoughItsResendWaits() {
         Order order = new Order(Receiver.LOOP, "");
         Row original = order.pay(30, "WAITING");
@@ -234,7 +248,10 @@ abstract class SuspectedCopyContract {
         Row original = order.pay(30, "DONE");
         Row resend = order.pay(30, "WAITING");
 
-        assertThat(message(resend).nextAttempt()).isEqualTo(message(resend).expiresAt());
+        lab.inbox.age(resend.messageId(), Duration.ofDays(2));
+        Lab.eventually("its next attempt", () -> message(resend).attempts() > 1);
+        assertThat(message(resend).state()).isEqualTo(MessageState.WAITING);
+        assertThat(message(resend).alarmedAt()).isNull();
         Diagnosis page = inbox.diagnose(resend.id()).orElseThrow();
         assertThat(page.cause()).contains("resend of row " + original.id());
         assertThat(page.nextStep()).contains("then it is discarded");
