@@ -19,9 +19,12 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExplainTest {
 
-    private final Lab lab = Lab.start(TestDatabase.H2, Map.of("fails", (JavaDelegate) execution -> {
-        throw new IllegalStateException("secret");
-    }));
+    private final Lab lab = Lab.start(
+            TestDatabase.H2.create(),
+            Map.of("fails", (JavaDelegate) execution -> {
+                throw new IllegalStateException("secret");
+            }),
+            settings -> settings.setModelCheckIgnore(List.of("START_TAKES_MESSAGES:recorder/s")));
 
     @BeforeAll
     void start() {
@@ -109,8 +112,8 @@ class ExplainTest {
     }
 
     /**
-     * A start event consumes an early message that was meant for a catch event of another process. The docs describe
-     * this pitfall, and the remedy that this test applies.
+     * With the finding ignored, a start event consumes an early message that was meant for a catch event of another
+     * process. The test applies the remedy that the docs describe.
      */
     @Test
     void explainsThatAStartEventTookAnEarlyMessage_andGivingTheStartItsOwnEventFixesThat() {

@@ -8,7 +8,6 @@ import io.github.flowablepubsub.lab.InboxTable.Row;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -47,7 +46,8 @@ class AuditStartTest {
                 .map(order -> shop.expect(BUFFERED, pay("early", order)))
                 .toList();
         assertThat(audits("early")).isZero();
-        assertThat(rows.get(0).error()).contains("process early-audit", "process early ");
+        assertThat(shop.inbox().explain(rows.get(0).id()))
+                .anyMatch(line -> line.contains("start event of process early-audit matches, but process early waits"));
 
         orders.forEach(order -> shop.start("early", order));
         rows.forEach(shop.lab::done);
@@ -62,7 +62,9 @@ class AuditStartTest {
         deploy("stray", "");
         String payment = pay("stray", "A");
         shop.expect(BUFFERED, payment);
-        shop.lab.inbox.age(payment, Duration.ofDays(30));
+        // Ageing the row would end its time to live before the audit process was deployed.
+        shop.lab.inbox.sql("update FLW_PUBSUB_INBOX set EXPIRES_AT_ = current_timestamp(6),"
+                + " NEXT_ATTEMPT_ = current_timestamp(6) where MESSAGE_ID_ = '" + payment + "'");
         Row row = shop.lab.inbox.messageInState(payment, "PARKED");
         assertThat(row.reason()).isEqualTo("NO_MATCH");
 
