@@ -245,7 +245,11 @@ test("an instance without a token names its caller and the manual's entry, and g
   const instances = [instance(), instance({ id: "i2", name: "Payment", caller: "i1" })];
   const { why, next, advised, actions, calm } = diagnose(facts({ instances, waiting: [], withoutToken: ["i2"] }));
   assert.equal(read(why), "Payment has no token left in its process or in a sub-process, so it is stuck.");
-  assert.equal(read(next), "Its caller Order waits for it. Follow “An instance has no token” in the manual.");
+  assert.equal(
+    read(next),
+    "Its caller Order waits for it. The periodic check usually ends it in five minutes. " +
+      "If not, follow “An instance has no token” in the manual.",
+  );
   assert.deepEqual([advised, actions, calm], [undefined, [], false]);
 });
 

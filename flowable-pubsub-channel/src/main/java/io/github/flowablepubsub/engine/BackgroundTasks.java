@@ -7,6 +7,7 @@ import io.github.flowablepubsub.delivery.correlation.TimerExecutors;
 import io.github.flowablepubsub.delivery.relay.Relay;
 import io.github.flowablepubsub.engine.timers.TimerHolds;
 import io.github.flowablepubsub.operations.CheckStatus.Kind;
+import io.github.flowablepubsub.operations.monitoring.EmptyScopes;
 import io.github.flowablepubsub.operations.monitoring.InstanceMonitor;
 import io.github.flowablepubsub.operations.retention.Retention;
 import io.github.flowablepubsub.store.DatabaseFailures;
@@ -80,6 +81,10 @@ final class BackgroundTasks {
             TimeUnit.MILLISECONDS.sleep(Watermarks.INTERVAL.toMillis());
         });
 
+        if (settings.relayEnabled) { // any other node may lack the beans of the steps that follow a scope
+            EmptyScopes emptyScopes = new EmptyScopes(node.transactions, node.delivery.correlator());
+            monitor.setRepair(scopes -> !node.drivenByTestKit && emptyScopes.end(scopes));
+        }
         for (Kind check : Kind.values()) {
             monitor(check, pauses, check == Kind.MODEL_ERRORS ? node.modelCheck::isDue : () -> false);
         }

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param actor the operator; null if unknown, as for a dead-letter job that was moved
  * @param action {@code RETRY}, {@code DISCARD}, {@code PARK}, {@code DELIVER}, {@code EDIT}, {@code ENTER},
  *     {@code REMOVE_TOKEN}, {@code PAUSE}, {@code RESUME}, {@code RETRY_SEND}, {@code RETRY_JOB}, {@code RETRY_JOBS}
- *     for a job of a bulk operation, or {@code CHANGE_KEY}, which records an edit under the message's former
- *     correlation key
+ *     for a job of a bulk operation, {@code CHANGE_KEY}, which records an edit under the message's former
+ *     correlation key, or {@code END_SCOPE}, by which the periodic check has ended a scope without a token
  * @param why the operator's reason; null if none was given
  * @param detail what the action applied to, such as the previous state
- * @param channel key of the channel; empty for an action on a job or a token
+ * @param channel key of the channel; empty for an action on a job, a token or a scope
  * @param channelTenant tenant of the channel; empty if it has none
- * @param row id of the message's row; null for an action on a channel, a send, a job or a token, and for
+ * @param row id of the message's row; null for an action on a channel, a send, a job, a token or a scope, and for
  *     {@code CHANGE_KEY}
  * @param instance id of the instance that the action affected; null if there is none
  */

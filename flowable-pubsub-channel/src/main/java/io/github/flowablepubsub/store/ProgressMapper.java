@@ -1,10 +1,12 @@
 package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import org.apache.ibatis.annotations.Param;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -276,9 +278,11 @@ public interface ProgressMapper {
     /**
      * A scope in which no token can move.
      *
+     * @param id the id of its execution
      * @param join one of the gateways at which its tokens wait; null if it has no token
      */
     record StrandedScope(
+            String id,
             String instance,
             String definition,
             @Nullable String root,
@@ -309,4 +313,15 @@ public interface ProgressMapper {
             Collection<String> joins,
             boolean cases,
             int limit);
+
+    /**
+     * Returns those of the process instances that a message has reached, itself or through its root instance, as far as
+     * retention has left a trace.
+     *
+     * @param locks the pseudo-channel of the instance locks
+     */
+    List<String> reachedByMessages(Collection<String> instances, ChannelId locks);
+
+    /** Returns whether any instance of a call hierarchy has a job that runs, or waits for a thread. */
+    boolean hasJob(@Param("root") String root);
 }

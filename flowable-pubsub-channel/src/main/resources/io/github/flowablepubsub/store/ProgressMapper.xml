@@ -391,7 +391,7 @@
         limit makes the database drop the scopes that have a token first, instead of looking for the jobs of all.
     -->
     <select id="strandedScopes" resultType="io.github.flowablepubsub.store.ProgressMapper$StrandedScope" flushCache="true">
-        select s.PROC_INST_ID_, s.PROC_DEF_ID_, <include refid="rootOfScope"/> ROOT_,
+        select s.ID_, s.PROC_INST_ID_, s.PROC_DEF_ID_, <include refid="rootOfScope"/> ROOT_,
             (select min(c.ACT_ID_) from ${prefix}ACT_RU_EXECUTION c where <include refid="isInactiveToken"/>) JOIN_,
             (select e.BUSINESS_KEY_ from ${prefix}ACT_RU_EXECUTION e where e.ID_ = s.PROC_INST_ID_) BUSINESS_KEY_
         from (
@@ -423,5 +423,22 @@
             <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_SUSPENDED_JOB"/></include>
             <include refid="scopeHasNoJob"><property name="jobs" value="ACT_RU_DEADLETTER_JOB"/></include>
         order by s.START_TIME_ desc, s.ID_ limit #{limit}
+    </select>
+
+    <!-- A row names only its first receiver, and a start takes no lock. So either of them counts. -->
+    <select id="reachedByMessages" resultType="string" flushCache="true">
+        select e.ID_ from ${prefix}ACT_RU_EXECUTION e
+        where e.ID_ in <include refid="instances"/> and (
+            exists (
+                select 1 from ${prefix}FLW_PUBSUB_LANE l
+                where l.CHANNEL_KEY_ = #{locks.key} and l.CHANNEL_TENANT_ID_ = #{locks.tenantId} and l.ORDER_KEY_ = e.ROOT_PROC_INST_ID_)
+            or (select 1 from ${prefix}FLW_PUBSUB_INBOX i where i.INSTANCE_ID_ = e.ID_ limit 1) is not null
+            or (select 1 from ${prefix}FLW_PUBSUB_INBOX i where i.INSTANCE_ID_ = e.ROOT_PROC_INST_ID_ limit 1) is not null)
+    </select>
+
+    <select id="hasJob" resultType="boolean" flushCache="true">
+        select exists (
+            select 1 from ${prefix}ACT_RU_EXECUTION e join ${prefix}ACT_RU_JOB j on j.EXECUTION_ID_ = e.ID_
+            where e.ROOT_PROC_INST_ID_ = #{root})
     </select>
 </mapper>

@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.flowablepubsub.engine.RuntimeInternals;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
-import io.github.flowablepubsub.lab.StrandedRepair;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /**
  * Lets a message and a job end the last two branches of each order, which have no join. Flowable then leaves some orders
- * without a token. Checks that both nodes report exactly those, and that the manual's repair lets their callers go on.
+ * without a token. Checks that the periodic checks of both nodes, which run at once, let each caller go on once.
  */
 final class BranchRace {
     private static final String EVENT = "lastBranch";
@@ -42,20 +41,20 @@ final class BranchRace {
     void play() {
         cluster.withChannel(channel, "{}", EVENT, dice.node(), () -> {
             race();
-            assertShippedOrReported(cluster, dice, ORDERS);
+            assertShippedAfterTheChecks(cluster, ORDERS);
         });
     }
 
-    /** Checks that exactly the orders whose callers have not gone on are reported, and repairs them. */
-    static void assertShippedOrReported(Cluster cluster, Dice dice, int orders) {
-        assertReported(cluster, orders - shipped(cluster).size());
-
-        StrandedRepair.find(cluster.database)
-                .forEach(scope ->
-                        StrandedRepair.repair(cluster.node(dice.node()).engine.getManagementService(), scope));
+    /** Checks that the periodic checks end each stranded order once, so that all callers go on. */
+    static void assertShippedAfterTheChecks(Cluster cluster, int orders) {
+        cluster.nodes().parallelStream().forEach(node -> RuntimeInternals.countStranded(node.pubsub));
 
         assertThat(shipped(cluster)).hasSize(orders).doesNotHaveDuplicates();
-        assertReported(cluster, 0);
+        assertThat(cluster.database.strings("select INSTANCE_ID_ from FLW_PUBSUB_AUDIT where ACTION_ = 'END_SCOPE'"))
+                .doesNotHaveDuplicates();
+        assertThat(cluster.nodes())
+                .extracting(node -> RuntimeInternals.countStranded(node.pubsub))
+                .containsOnly(0L);
     }
 
     /** The messages are buffered first, so that each is delivered just as its order's job runs. */
@@ -77,11 +76,5 @@ final class BranchRace {
 
     private static List<String> shipped(Cluster cluster) {
         return cluster.database.strings("select PROC_INST_ID_ from ACT_RU_TASK");
-    }
-
-    private static void assertReported(Cluster cluster, long stuck) {
-        assertThat(cluster.nodes())
-                .extracting(node -> RuntimeInternals.countStranded(node.pubsub))
-                .containsOnly(stuck);
     }
 }

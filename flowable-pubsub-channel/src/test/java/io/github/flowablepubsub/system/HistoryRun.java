@@ -50,7 +50,8 @@ final class HistoryRun implements AutoCloseable {
         if (channels.stream().anyMatch(ChannelSpec::hasLookup)) {
             driver.observer.require(() -> WaitsInvariant.check(cluster));
         }
-        if (RuntimeInternals.countStranded(cluster.node(0).pubsub) > 0) {
+        if (RuntimeInternals.countStranded(cluster.node(0).pubsub) > 0
+                || cluster.database.count("FLW_PUBSUB_AUDIT", "ACTION_ = 'END_SCOPE'") > 0) {
             journal.report(Violation.ofCluster("has an instance without a token, although no job ends a branch"));
         }
         log.all().stream()

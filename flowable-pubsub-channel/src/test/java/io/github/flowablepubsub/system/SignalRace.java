@@ -11,7 +11,7 @@ import org.flowable.engine.RuntimeService;
 /**
  * Lets two messages end the last two branches of each order, which have no join. One of them goes to another instance,
  * which signals the order without holding its lock. One order stays locked meanwhile, and must hold up no signal.
- * Checks that every order's caller goes on, or that the order is reported: on a busy machine, a delivery can outlast
+ * Checks that every order's caller goes on, at the latest after the periodic check: on a busy machine, a delivery can outlast
  * the signal's short wait for the lock.
  */
 final class SignalRace {
@@ -61,7 +61,7 @@ final class SignalRace {
             publish(orders.get(0));
             awaitDelivered(2 * ORDERS);
 
-            BranchRace.assertShippedOrReported(cluster, dice, ORDERS);
+            BranchRace.assertShippedAfterTheChecks(cluster, ORDERS);
         });
     }
 

@@ -9,7 +9,10 @@ import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.sample.browser.Accessibility;
+import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.InstanceLockMapper.LockTimeout;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -296,16 +299,23 @@ class OrderFactsPageTest extends ConsoleFixture {
             return null;
         });
 
-        for (String search : List.of(called, caller, "W-1")) {
-            show("/search?q=" + search, "Timeline");
-            assertThat(texts(".diagnosis.problem"))
-                    .singleElement()
-                    .asString()
-                    .startsWith("Order has no token")
-                    .endsWith("Its caller Checkout waits for it. Follow “An instance has no token” in the manual.");
-        }
-        browser.wholePictures("facts-no-token");
         jobs.executeCommand(context -> {
+            // The lock keeps the periodic check from ending the instance while the test looks.
+            boolean unused = InboxSession.of(context).lockInstance(caller, LockTimeout.LONG);
+            try {
+                for (String search : List.of(called, caller, "W-1")) {
+                    show("/search?q=" + search, "Timeline");
+                    assertThat(texts(".diagnosis.problem"))
+                            .singleElement()
+                            .asString()
+                            .startsWith("Order has no token")
+                            .contains("Its caller Checkout waits for it. The periodic check usually ends it")
+                            .endsWith("If not, follow “An instance has no token” in the manual.");
+                }
+                browser.wholePictures("facts-no-token");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
             var instance = CommandContextUtil.getExecutionEntityManager(context).findById(called);
             CommandContextUtil.getAgenda(context).planEndExecutionOperation(instance);
             return null;

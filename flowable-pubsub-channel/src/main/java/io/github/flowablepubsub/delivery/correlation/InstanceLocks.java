@@ -183,7 +183,7 @@ public final class InstanceLocks implements AutoCloseable {
     }
 
     /** Locks the process instances with these ids. Returns and throws as {@link #lockInstancesOf} does. */
-    boolean lockProcessInstances(List<String> instances) {
+    public boolean lockProcessInstances(List<String> instances) {
         SortedSet<String> roots = new TreeSet<>();
         for (String instance : instances) {
             if (receiverInstances.add(instance)) {

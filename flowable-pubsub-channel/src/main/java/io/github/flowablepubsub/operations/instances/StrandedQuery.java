@@ -34,7 +34,7 @@ public final class StrandedQuery {
     private StrandedQuery() {}
 
     /**
-     * Returns one scope of each stranded instance whose process uses a Pub/Sub channel, newest first. If the scopes of
+     * Returns the stranded scopes whose process uses a Pub/Sub channel, newest first. If the scopes of
      * other processes use up the limit, the search is repeated without those processes.
      */
     public static List<StrandedScope> monitored(InboxSession session, ChannelRegistry channels) {
@@ -48,7 +48,7 @@ public final class StrandedQuery {
                     .map(StrandedScope::group)
                     .toList();
             if (scopes.size() < MAX_SCOPES || !skipped.addAll(others)) {
-                return onePerInstance(scopes).stream().filter(isMonitored).toList();
+                return scopes.stream().filter(isMonitored).toList();
             }
         }
     }
@@ -56,6 +56,14 @@ public final class StrandedQuery {
     /** Returns one scope of each of the given instances that is stranded. */
     public static List<StrandedScope> among(InboxSession session, Collection<String> instances) {
         return instances.isEmpty() ? List.of() : onePerInstance(find(session, instances, Set.of()));
+    }
+
+    /** Returns the execution ids of an instance's scopes that have no token at all. */
+    public static List<String> withoutToken(InboxSession session, String instance) {
+        return find(session, List.of(instance), Set.of()).stream()
+                .filter(scope -> scope.join() == null)
+                .map(StrandedScope::id)
+                .toList();
     }
 
     /** Returns the joins of those scopes that wait at one, by instance. */
@@ -69,7 +77,8 @@ public final class StrandedQuery {
         return joins;
     }
 
-    private static List<StrandedScope> onePerInstance(List<StrandedScope> scopes) {
+    /** Keeps the first scope of each instance. */
+    public static List<StrandedScope> onePerInstance(List<StrandedScope> scopes) {
         Map<String, StrandedScope> first = new LinkedHashMap<>();
         scopes.forEach(scope -> first.putIfAbsent(scope.instance(), scope));
         return List.copyOf(first.values());

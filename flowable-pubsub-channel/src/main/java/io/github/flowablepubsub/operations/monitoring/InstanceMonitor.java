@@ -15,6 +15,7 @@ import io.github.flowablepubsub.operations.instances.PendingJobQuery;
 import io.github.flowablepubsub.operations.instances.SendQuery;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
+import io.github.flowablepubsub.store.ProgressMapper.StrandedScope;
 import io.github.flowablepubsub.store.StatementTimeout;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -53,6 +55,8 @@ public final class InstanceMonitor {
     /** The time after which a run counts as hanging, and a statement is cancelled. */
     private volatile Duration hangsAfter = Duration.ofMinutes(1);
 
+    private volatile Predicate<List<StrandedScope>> repair = scopes -> false;
+
     public InstanceMonitor(
             InboxTransactions transactions,
             ChannelRegistry channels,
@@ -68,7 +72,10 @@ public final class InstanceMonitor {
                 counting(transactions, session -> new FailedJobGroups(session, channels).counts()),
                 FailedJobs.Counts.NONE);
         lateJobs = add(Kind.LATE_JOBS, lateJobCheck, JobBacklog.NONE);
-        stranded = add(Kind.STRANDED_INSTANCES, new StrandedCheck(transactions, channels), StrandedCheck.Result.NONE);
+        stranded = add(
+                Kind.STRANDED_INSTANCES,
+                new StrandedCheck(transactions, channels, scopes -> repair.test(scopes)),
+                StrandedCheck.Result.NONE);
         add(Kind.MODEL_ERRORS, reported -> Check.Findings.of(modelCheck.get()), List.of());
     }
 
@@ -96,6 +103,11 @@ public final class InstanceMonitor {
         } finally {
             notifyListeners();
         }
+    }
+
+    /** Hands the stranded scopes to {@link EmptyScopes#end} or the like before they are counted. */
+    public void setRepair(Predicate<List<StrandedScope>> repair) {
+        this.repair = repair;
     }
 
     /** Adds a listener for {@link #notifyListeners}. */

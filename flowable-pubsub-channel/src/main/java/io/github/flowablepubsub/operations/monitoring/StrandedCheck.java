@@ -13,31 +13,35 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the stranded process instances, and logs a warning when it finds further ones. */
+/** Has the scopes without a token ended, counts the instances that stay stranded, and warns of further ones. */
 final class StrandedCheck implements Check<StrandedCheck.Result> {
     private static final Logger log = LoggerFactory.getLogger(StrandedCheck.class);
 
     private final InboxTransactions transactions;
     private final ChannelRegistry channels;
+    private final Predicate<List<StrandedScope>> repair;
 
     /** The number of stranded instances, and what operators see of the run that counted them. */
     record Result(long count, @Nullable TokenCheck check) {
         static final Result NONE = new Result(0, null);
     }
 
-    StrandedCheck(InboxTransactions transactions, ChannelRegistry channels) {
+    StrandedCheck(InboxTransactions transactions, ChannelRegistry channels, Predicate<List<StrandedScope>> repair) {
         this.transactions = transactions;
         this.channels = channels;
+        this.repair = repair;
     }
 
     @Override
     public Findings<Result> run(Set<String> reported) {
         Instant now = transactions.call(session -> session.inbox().now().toInstant());
-        List<StrandedScope> scopes = transactions.call(session -> StrandedQuery.monitored(session, channels));
+        List<StrandedScope> found = find();
+        List<StrandedScope> scopes = StrandedQuery.onePerInstance(repair.test(found) ? find() : found);
         List<StrandedInstance> newest =
                 describe(scopes.stream().limit(MAX_NAMED).toList());
         List<String> ids = Lists.transform(scopes, StrandedScope::instance);
@@ -48,6 +52,10 @@ final class StrandedCheck implements Check<StrandedCheck.Result> {
                         .limit(MAX_NAMED)
                         .toList());
         return new Findings<>(new Result(ids.size(), new TokenCheck(now, newest)), Set.copyOf(ids));
+    }
+
+    private List<StrandedScope> find() {
+        return transactions.call(session -> StrandedQuery.monitored(session, channels));
     }
 
     private static void report(int count, List<String> fresh) {

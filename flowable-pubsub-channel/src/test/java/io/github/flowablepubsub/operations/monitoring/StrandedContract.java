@@ -1,16 +1,20 @@
 package io.github.flowablepubsub.operations.monitoring;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.engine.RuntimeInternals;
+import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.lab.CommitBarrier;
 import io.github.flowablepubsub.lab.Instances;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.LogLines;
 import io.github.flowablepubsub.lab.ManualJobs;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.lab.OtherNode;
 import io.github.flowablepubsub.lab.StrandedRepair;
 import io.github.flowablepubsub.operations.InstanceStatus.StrandedInstance;
 import io.github.flowablepubsub.operations.Timeline;
@@ -23,6 +27,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.flowable.engine.ManagementService;
 import org.flowable.engine.RuntimeService;
@@ -39,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Strands instances without a token or at a join, and follows the manual's repairs. */
+/** Strands instances without a token or at a join, and checks the periodic check's repair and the manual's. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class StrandedContract {
     private static final String WAIT = Models.catchEvent("wait");
@@ -73,6 +79,7 @@ abstract class StrandedContract {
     private final CommitBarrier barrier = new CommitBarrier();
     private final AtomicInteger shipments = new AtomicInteger();
     private final AtomicInteger bookings = new AtomicInteger();
+    private volatile Consumer<Object> beforeShipment = order -> {};
     private RuntimeService runtime;
     private ManagementService management;
     private ManualJobs jobs;
@@ -84,12 +91,16 @@ abstract class StrandedContract {
 
     @BeforeAll
     void start() {
-        JavaDelegate ship = execution -> shipments.incrementAndGet();
+        JavaDelegate ship = execution -> {
+            beforeShipment.accept(execution.getVariable("auftragId"));
+            shipments.incrementAndGet();
+        };
         JavaDelegate book = execution -> bookings.incrementAndGet();
         lab = Lab.start(
                 kind().create(),
                 Map.of("barrier", barrier, "ship", ship, "book", book),
-                settings -> settings,
+                // The background check then runs only at the start, and ends no scope before a test has looked.
+                settings -> settings.setSweepInterval(Duration.ofSeconds(30)),
                 engine -> engine.setAsyncExecutorActivate(false));
         lab.channel("orders", "{}");
         runtime = lab.node.engine.getRuntimeService();
@@ -99,6 +110,7 @@ abstract class StrandedContract {
 
     @BeforeEach
     void reset() {
+        beforeShipment = order -> {};
         shipments.set(0);
         bookings.set(0);
         log = new LogLines();
@@ -147,29 +159,182 @@ abstract class StrandedContract {
 
     @ParameterizedTest
     @MethodSource("stalling")
-    void aStallIsReportedOnce_andTheDocumentedRepairLetsTheCallerGoOn(String process) {
+    void theCheckEndsAScopeWithoutAToken_andTheCallerGoesOn(String process) {
         String caller = startCaller(CALL, process);
         String called = calledBy(caller);
         endBothBranchesAtOnce();
+        assertThat(lab.node.pubsub.inbox().search(called).withoutToken()).containsExactly(called);
+        assertThat(lab.node.pubsub.inbox().search(caller).withoutToken()).containsExactly(called);
+        assertThat(lab.node.pubsub.inbox().search(caller).strandedAt()).isEmpty();
+        assertThat(StrandedRepair.find(lab.database)).as("the manual's query").hasSize(1);
+        assertThat(shipments).hasValue(0);
+
+        assertThat(counted()).isZero();
+
+        assertThatTheOrderEnds(0);
+        assertThat(barrier.arrivals()).as("one call of each branch's step").isEqualTo(2);
+        assertThat(warnings()).isEmpty();
+        assertThat(repairsOf(called)).singleElement().returns("Periodic check", AuditEntry::actor);
+        assertThat(lab.node.pubsub.inbox().search(caller).instances())
+                .hasSize(2)
+                .allMatch(each -> each.status() == Timeline.Status.ENDED);
+    }
+
+    @ParameterizedTest
+    @MethodSource("stalling")
+    void aStallThatNoMessageHasReachedIsOnlyReported_andTheDocumentedRepairLetsTheCallerGoOn(String process) {
+        String called = calledBy(startCaller(CALL, process));
+        String wait =
+                runtime.createExecutionQuery().activityId("wait").singleResult().getId();
+        endBothBranchesAtOnce(
+                () -> CompletableFuture.runAsync(() -> runtime.trigger(wait), task -> new Thread(task).start())
+                        .orTimeout(1, MINUTES)::join);
 
         assertThat(counted()).isEqualTo(1);
         assertThat(counted()).isEqualTo(1);
         assertThat(warnings()).singleElement().asString().contains(called, "#an-instance-is-stranded");
-        assertThat(lab.node.pubsub.inbox().search(called).withoutToken()).containsExactly(called);
-        assertThat(lab.node.pubsub.inbox().search(caller).withoutToken()).containsExactly(called);
-        assertThat(lab.node.pubsub.inbox().search(caller).strandedAt()).isEmpty();
         assertThat(shipments).hasValue(0);
+        assertThat(repairsOf(called)).isEmpty();
 
         StrandedRepair.repair(management, Iterables.getOnlyElement(StrandedRepair.find(lab.database)));
-        jobs.runAll();
 
-        assertThat(runtime.createProcessInstanceQuery().count()).isZero();
-        assertThat(shipments).hasValue(1);
-        assertThat(barrier.arrivals()).as("one call of each branch's step").isEqualTo(2);
+        assertThatTheOrderEnds(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FLW_PUBSUB_LANE where CHANNEL_KEY_ = '#instance'", "FLW_PUBSUB_INBOX"})
+    void eitherItsLockOrItsMessageShowsThatAMessageHasReachedAnInstance(String removedByRetention) {
+        startCaller(CALL, BRANCHES);
+        endBothBranchesAtOnce();
+        lab.database.update("delete from " + removedByRetention);
+
         assertThat(counted()).isZero();
-        assertThat(lab.node.pubsub.inbox().search(caller).instances())
-                .hasSize(2)
-                .allMatch(each -> each.status() == Timeline.Status.ENDED);
+        assertThatTheOrderEnds(0);
+    }
+
+    @Test
+    void twoNodesEndAScopeOnce() {
+        try (Node other = lab.anotherNode()) {
+            String called = calledBy(startCaller(CALL, BRANCHES));
+            endBothBranchesAtOnce();
+            CompletableFuture<Long> second = new CompletableFuture<>();
+            beforeShipment = order -> {
+                beforeShipment = next -> {};
+                Thread check = new Thread(() -> second.complete(RuntimeInternals.countStranded(other.pubsub)));
+                check.start();
+                Lab.eventually(
+                        "the other node to ask for the lock",
+                        () -> second.isDone()
+                                || Stream.of(check.getStackTrace())
+                                        .anyMatch(frame -> frame.getMethodName().equals("lockInstance")));
+            };
+
+            assertThat(counted()).isZero();
+            assertThat(second).succeedsWithin(Duration.ofMinutes(1));
+            assertThat(repairsOf(called)).hasSize(1);
+        }
+        assertThatTheOrderEnds(0);
+    }
+
+    @Test
+    void aNodeThatDeliversNoMessagesRunsNoSteps() {
+        String called = calledBy(startCaller(CALL, BRANCHES));
+        endBothBranchesAtOnce();
+
+        try (Node other = Node.start(
+                lab.database,
+                Node.settings(lab.server.endpoint()).setRelayEnabled(false),
+                engine -> engine.setAsyncExecutorActivate(false))) {
+            Lab.eventually("the report", () -> RuntimeInternals.countStranded(other.pubsub) == 1);
+        }
+
+        assertThat(repairsOf(called)).isEmpty();
+        assertThat(log.all()).noneMatch(line -> line.contains("Scope not ended"));
+    }
+
+    @Test
+    void theCheckWaitsForADeliveryToTheCaller() {
+        String caller = startCaller(CALL, BRANCHES);
+        endBothBranchesAtOnce();
+
+        OtherNode.holdLock(lab.node.engine, caller, () -> assertThat(counted()).isEqualTo(1));
+
+        assertThat(shipments).hasValue(0);
+        assertThat(counted()).isZero();
+        assertThatTheOrderEnds(0);
+    }
+
+    /** Both would write the caller's join, and the loser would repeat its step. */
+    @Test
+    void theCheckWaitsForAJobOfTheCaller() {
+        lab.node.deployProcess(
+                Models.definitions("called", Models.chainOf(subProcess("", inner(WAIT) + LISTENER)) + DEADLINE));
+        lab.node.deployProcess(Models.definitions(
+                "caller",
+                Models.chainOf(CALL, "<parallelGateway id=\"join\"/>", SHIP)
+                        + Models.service("book", "barrier").replace("/>", " flowable:async='true'/>")
+                        + Models.flow("start", "book")
+                        + Models.flow("book", "join")));
+        lab.startOrder("caller", "order" + ++orders);
+        lab.complete("orders", "order" + orders, "DONE");
+        barrier.close();
+        CompletableFuture<Boolean> job = CompletableFuture.supplyAsync(jobs::runNext);
+        Lab.eventually("the job to run", () -> barrier.arrivals() == 1);
+
+        assertThat(counted()).isEqualTo(1);
+
+        barrier.open();
+        assertThat(job).succeedsWithin(Duration.ofMinutes(1));
+        assertThat(counted()).isZero();
+        assertThatTheOrderEnds(0);
+        assertThat(barrier.arrivals()).isEqualTo(1);
+    }
+
+    @Test
+    void aFailingNextStepLeavesItsInstanceReported_andHoldsUpNoOther() {
+        String older = calledBy(startCaller(CALL, BRANCHES));
+        endBothBranchesAtOnce();
+        String failing = calledBy(lab.startOrder("caller", "order" + ++orders));
+        endBothBranchesAtOnce();
+        String key = "order" + orders;
+        beforeShipment = order -> {
+            if (order.equals(key)) {
+                throw new IllegalStateException("secret");
+            }
+        };
+
+        assertThat(counted()).isEqualTo(1);
+        assertThat(counted()).isEqualTo(1);
+
+        assertThat(repairsOf(older)).hasSize(1);
+        assertThat(repairsOf(failing)).isEmpty();
+        assertThat(log.all())
+                .filteredOn(line -> line.startsWith("WARN Scope not ended"))
+                .singleElement()
+                .asString()
+                .contains(failing, "IllegalStateException")
+                .doesNotContain("secret");
+        beforeShipment = order -> {};
+        assertThat(counted()).isZero();
+        assertThat(shipments).hasValue(2);
+    }
+
+    @Test
+    void aCallerThatCompletesAsynchronouslyGetsOneJob() {
+        startCaller(CALL.replace("/>", " flowable:completeAsync='true'/>"), BRANCHES);
+        endBothBranchesAtOnce();
+
+        assertThat(counted()).isZero();
+        assertThat(counted()).isZero();
+
+        assertThat(management.createJobQuery().count()).isEqualTo(1);
+        assertThatTheOrderEnds(0);
+    }
+
+    private List<AuditEntry> repairsOf(String instance) {
+        return lab.node.pubsub.inbox().audit(Long.MAX_VALUE, 100).stream()
+                .filter(entry -> entry.action().equals("END_SCOPE") && instance.equals(entry.instance()))
+                .toList();
     }
 
     private static String withGateways(String attribute, String process) {
@@ -269,37 +434,47 @@ abstract class StrandedContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aMultiInstanceSubProcessWithAnEventSubProcessIsStuckUntilItIsRepaired(boolean sequential) {
-        startCaller(CALL, Models.chainOf(subProcess("", times(1, sequential) + inner(WAIT) + LISTENER)));
+    void theCheckEndsEachIterationThatAnEventSubProcessKeepsFromEnding(boolean sequential) {
+        String parcel = inner(Models.userTask("pack")) + LISTENER;
+        startCaller(CALL, Models.chainOf(WAIT, subProcess("", times(2, sequential) + parcel)));
         lab.complete("orders", "order" + orders, "DONE");
-        jobs.runAll();
-        assertThat(counted()).isEqualTo(1);
-        assertThat(shipments).hasValue(0);
 
-        StrandedRepair.repair(management, Iterables.getOnlyElement(StrandedRepair.find(lab.database)));
+        while (completeATask()) {
+            jobs.runAll();
+            if (lab.node.engine.getTaskService().createTaskQuery().count() == 0) {
+                assertThat(shipments).hasValue(0);
+                assertThat(counted()).isZero();
+            }
+        }
 
         assertThatTheOrderEnds(0);
     }
 
     /** Flowable takes the boundary event for a token, and so keeps the event sub-process listening. */
     @Test
-    void aSubProcessWithABoundaryEventAndAnEventSubProcessIsStuckEvenWithoutARace() {
+    void theCheckEndsASubProcessThatABoundaryEventAndAnEventSubProcessKeepFromEnding() {
         startCaller(CALL, Models.chainOf(subProcess("", inner(WAIT) + LISTENER)) + DEADLINE);
         lab.complete("orders", "order" + orders, "DONE");
-
-        assertThat(counted()).isEqualTo(1);
         assertThat(shipments).hasValue(0);
+
+        assertThat(counted()).isZero();
+        assertThatTheOrderEnds(0);
     }
 
-    @Test
-    void aSuspendedInstanceCountsOnlyOnceItIsActivated() {
-        String called = calledBy(startCaller(CALL, BRANCHES));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aScopeIsEndedOnlyOnceItsInstanceAndItsCallerAreActivated(boolean isCaller) {
+        String caller = startCaller(CALL.replace("/>", " flowable:completeAsync='true'/>"), BRANCHES);
+        String called = calledBy(caller);
         endBothBranchesAtOnce();
 
-        runtime.suspendProcessInstanceById(called);
+        runtime.suspendProcessInstanceById(isCaller ? caller : called);
+        assertThat(counted()).isEqualTo(isCaller ? 1 : 0);
+        assertThat(repairsOf(called)).isEmpty();
+        runtime.activateProcessInstanceById(isCaller ? caller : called);
+
         assertThat(counted()).isZero();
-        runtime.activateProcessInstanceById(called);
-        assertThat(counted()).isEqualTo(1);
+        assertThatTheOrderEnds(0);
     }
 
     @Test
@@ -487,13 +662,25 @@ abstract class StrandedContract {
     }
 
     private void endBothBranchesAtOnce() {
+        endBothBranchesAtOnce(() -> {
+            String message = lab.publish("orders", Models.completion("order" + orders, 1));
+            return () -> lab.inbox.messageInState(message, "DONE");
+        });
+    }
+
+    /**
+     * Ends one branch in its job, and the other meanwhile.
+     *
+     * @param trigger begins to trigger the wait, and returns the code that awaits the commit
+     */
+    private void endBothBranchesAtOnce(Supplier<Runnable> trigger) {
         barrier.close();
         CompletableFuture<Boolean> job = CompletableFuture.supplyAsync(jobs::runNext);
-        String message = lab.publish("orders", Models.completion("order" + orders, 1));
+        Runnable awaitCommit = trigger.get();
         Lab.eventually("both branches to end", () -> barrier.arrivals() == 2);
         barrier.open();
         assertThat(job).succeedsWithin(Duration.ofMinutes(1));
-        lab.inbox.messageInState(message, "DONE");
+        awaitCommit.run();
     }
 
     String startWithoutToken(String wait) {

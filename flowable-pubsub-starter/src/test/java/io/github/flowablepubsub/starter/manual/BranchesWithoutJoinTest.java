@@ -4,11 +4,13 @@ import static io.github.flowablepubsub.lab.Models.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.engine.RuntimeInternals;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Recipes;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -34,7 +36,12 @@ import org.junit.jupiter.api.TestInstance;
 class BranchesWithoutJoinTest {
 
     private final Billing billing = new Billing(new CopyOnWriteArrayList<>(), new AtomicInteger());
-    private final Lab lab = Lab.start(TestDatabase.POSTGRES, Map.of("billing", billing));
+
+    /** With this sweep interval, no periodic check ends a stranded instance before a test has looked. */
+    private final Lab lab = Lab.start(
+            TestDatabase.POSTGRES.create(),
+            Map.of("billing", billing),
+            settings -> settings.setSweepInterval(Duration.ofSeconds(5)));
 
     /** A fake billing system that makes the transactions of its two callers overlap. */
     public record Billing(List<Long> booked, AtomicInteger finishedBranches) {
@@ -86,10 +93,14 @@ class BranchesWithoutJoinTest {
     }
 
     @Test
-    void withSynchronousThrowingEventsTheRecipeNeverEnds() {
+    void withSynchronousThrowingEventsTheRecipeEndsOnlyAtThePeriodicCheck() {
         String model = withSynchronousThrowingEvents();
 
         assertThat(callerContinuesAfter(model)).isFalse();
+        long continued = lab.inbox.count("select count(*) from ACT_RU_TASK");
+
+        assertThat(RuntimeInternals.countStranded(lab.node.pubsub)).isZero();
+        assertThat(lab.inbox.count("select count(*) from ACT_RU_TASK")).isEqualTo(continued + 1);
         assertThat(billing.booked()).containsExactly(30L);
     }
 

@@ -11,6 +11,7 @@ const ACTIONS = {
   EDIT: "edited and retried the message",
   ENTER: "entered the message",
   REMOVE_TOKEN: "removed a token",
+  END_SCOPE: "ended a scope that had no token",
   PAUSE: "paused the channel",
   RESUME: "resumed the channel",
   RETRY_SEND: "retried the send",
