@@ -87,7 +87,7 @@ final class Coverage {
     }
 
     private boolean isUnmatched(InboxRow row) {
-        return (row.is("WAITING") || row.hasReason("NO_MATCH"))
+        return (row.is("WAITING") || row.hasReason("NO_MATCH") || row.hasReason("LEFTOVER"))
                 && !scenario.allowedUndelivered.contains(String.valueOf(row.event()));
     }
 
