@@ -9,8 +9,10 @@ import io.github.flowablepubsub.server.PubSubServer;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -34,7 +36,8 @@ final class SendBench {
 
     private static final String PUBSUB =
             """
-            {"key": "auftraege", "channelType": "outbound", "type": "pubsub", "topic": "auftraege"}
+            {"key": "auftraege", "channelType": "outbound", "type": "pubsub", "topic": "auftraege",
+             "orderingKey": {"eventField": "auftragId"}}
             """;
 
     private static final String BARE =
@@ -135,8 +138,9 @@ final class SendBench {
                             "a bare publish, then a task to Flowable's in-memory channel",
                             jobs(stockDb, stock, null, "<flowable:systemChannel/>", publish)),
                     new Side(
-                            "the task does a bare publish",
-                            jobs(publishingDb, publishing, BARE, TO_CHANNEL, () -> {})));
+                            "the task does a bare publish", jobs(publishingDb, publishing, BARE, TO_CHANNEL, () -> {})),
+                    new Side("ours: a start with a synchronous send", starts(ourDb, ours)),
+                    new Side("a start whose synchronous send is a bare publish", starts(publishingDb, publishing)));
             for (int round = 1 - WARM_UP; round <= rounds; round++) {
                 if (round == 1) {
                     sides.forEach(Side::clear);
@@ -172,8 +176,46 @@ final class SendBench {
                     Stats.rounds(side.rates(), "%.0f"));
         }
         return report.note(
-                "The task's job with its commit. Sides take turns, each with an engine and a database of its own; "
+                "The task's job, or the start of its instance, with the commit. Each event has its own ordering key. Sides take turns, each with an engine and a database of its own; "
                         + WARM_UP + " rounds before only warm up.");
+    }
+
+    private static String process(String key, String event, String where) {
+        return """
+                <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
+                    xmlns:flowable="http://flowable.org/bpmn" targetNamespace="bench">
+                  <process id="%s">
+                    <startEvent id="start"/>
+                    <sequenceFlow sourceRef="start" targetRef="senden"/>
+                    <serviceTask id="senden" flowable:type="send-event"><extensionElements>
+                      <flowable:eventType>%s</flowable:eventType>
+                      <flowable:eventInParameter source="${auftragId}" target="auftragId"/>
+                      %s
+                    </extensionElements></serviceTask>
+                    <sequenceFlow sourceRef="senden" targetRef="rechnung"/>
+                    <userTask id="rechnung"/>
+                  </process>
+                </definitions>
+                """
+                .formatted(key, event, where);
+    }
+
+    /** Deploys a process that sends synchronously to the channel of {@link #jobs}. Each send starts an instance. */
+    private static Sends starts(Db db, Node node) {
+        String where = TO_CHANNEL + "<flowable:sendSynchronously>true</flowable:sendSynchronously>";
+        node.engine
+                .getRepositoryService()
+                .createDeployment()
+                .addString("sofort.bpmn20.xml", process("sofort", "aussen", where))
+                .deploy();
+        Send start = () -> node.engine
+                .getRuntimeService()
+                .startProcessInstanceByKey(
+                        "sofort", Map.of("auftragId", UUID.randomUUID().toString()));
+        return events -> {
+            db.sql("vacuum analyze", "checkpoint");
+            return Collections.nCopies(events, start);
+        };
     }
 
     /**
@@ -188,25 +230,7 @@ final class SendBench {
                 .addString(
                         key + ".event",
                         "{\"key\": \"" + key + "\", \"payload\": [{\"name\": \"auftragId\", \"type\": \"string\"}]}")
-                .addString(
-                        key + ".bpmn20.xml",
-                        """
-                        <definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
-                            xmlns:flowable="http://flowable.org/bpmn" targetNamespace="bench">
-                          <process id="%s">
-                            <startEvent id="start"/>
-                            <sequenceFlow sourceRef="start" targetRef="senden"/>
-                            <serviceTask id="senden" flowable:type="send-event"><extensionElements>
-                              <flowable:eventType>%1$s</flowable:eventType>
-                              <flowable:eventInParameter source="${auftragId}" target="auftragId"/>
-                              %s
-                            </extensionElements></serviceTask>
-                            <sequenceFlow sourceRef="senden" targetRef="rechnung"/>
-                            <userTask id="rechnung"/>
-                          </process>
-                        </definitions>
-                        """
-                                .formatted(key, where));
+                .addString(key + ".bpmn20.xml", process(key, key, where));
         if (channel != null) {
             deployment.addString("auftraege.channel", channel);
         }
@@ -215,7 +239,8 @@ final class SendBench {
         return events -> {
             IntStream.range(0, events).parallel().forEach(i -> node.engine
                     .getRuntimeService()
-                    .startProcessInstanceByKey(key, Map.of("auftragId", "4711")));
+                    .startProcessInstanceByKey(
+                            key, Map.of("auftragId", UUID.randomUUID().toString())));
             db.sql("vacuum analyze", "checkpoint"); // Flowable's own statements need fresh statistics
             return management.createJobQuery().list().stream()
                     .<Send>map(job -> () -> {

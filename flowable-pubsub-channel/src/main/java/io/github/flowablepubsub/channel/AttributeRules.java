@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.channel;
 
+import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -14,6 +15,8 @@ public final class AttributeRules {
     private static final int MAX_ATTRIBUTES = 100;
     private static final int MAX_NAME_BYTES = 256;
     private static final int MAX_VALUE_BYTES = 1024;
+    private static final int MAX_ORDERING_KEY_BYTES = 1024;
+    private static final int MAX_MESSAGE_BYTES = 10_000_000;
 
     /** Reserved attribute names that Pub/Sub accepts anyway, because Google's client libraries publish them. */
     private static final Set<String> TRACE_CONTEXT = Set.of("googclient_traceparent", "googclient_tracestate");
@@ -42,6 +45,16 @@ public final class AttributeRules {
             }
         }
         return null;
+    }
+
+    /** Returns why Pub/Sub would refuse a message whose attributes are each valid, and the fix; otherwise null. */
+    public static @Nullable String problemOfSent(PubsubMessage message) {
+        if (message.getSerializedSize() > MAX_MESSAGE_BYTES) {
+            return "exceeds Pub/Sub's limit of " + MAX_MESSAGE_BYTES + " bytes; send a reference to the data instead";
+        } else if (message.getOrderingKeyBytes().size() > MAX_ORDERING_KEY_BYTES) {
+            return "has an ordering key above Pub/Sub's limit of " + MAX_ORDERING_KEY_BYTES + " bytes; shorten it";
+        }
+        return problemOfReceived(message.getAttributesMap());
     }
 
     /** Returns why Pub/Sub would refuse the attribute, and the fix; null if the attribute is valid. */

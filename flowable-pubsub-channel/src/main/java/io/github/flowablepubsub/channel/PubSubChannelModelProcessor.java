@@ -5,8 +5,8 @@ import io.github.flowablepubsub.channel.PubSubChannelValidator.PubSubChannelMode
 import io.github.flowablepubsub.store.AfterCommit;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.flowable.eventregistry.api.ChannelModelProcessor;
 import org.flowable.eventregistry.api.EventRegistry;
@@ -23,7 +23,7 @@ import org.flowable.eventregistry.model.ChannelModel;
  * one consumer for two versions with equal JSON.
  *
  * @param processors all processors of the engine; one of them builds the pipelines
- * @param publishers creates the adapter that publishes the events of an outbound channel
+ * @param publishers creates the adapter that publishes the events of an outbound channel, given its tenant
  * @param subscriptions is called with each Pub/Sub subscription of an inbound channel, so that it can be created in an
  *     emulator before the first event is sent
  * @param changed runs after the commit of a deployment; must not block
@@ -31,7 +31,7 @@ import org.flowable.eventregistry.model.ChannelModel;
 @Internal
 public record PubSubChannelModelProcessor(
         Supplier<Collection<ChannelModelProcessor>> processors,
-        Function<OutboundChannelConfig, OutboundEventChannelAdapter<?>> publishers,
+        BiFunction<OutboundChannelConfig, String, OutboundEventChannelAdapter<?>> publishers,
         Consumer<String> subscriptions,
         Runnable changed)
         implements ChannelModelProcessor {
@@ -54,7 +54,7 @@ public record PubSubChannelModelProcessor(
             EventRepositoryService eventRepositoryService,
             boolean fallbackToDefaultTenant) {
         if (channelModel instanceof PubSubOutboundChannelModel outbound && outbound.config != null) {
-            outbound.setOutboundEventChannelAdapter(publishers.apply(outbound.config));
+            outbound.setOutboundEventChannelAdapter(publishers.apply(outbound.config, tenantId));
         } else if (channelModel instanceof PubSubInboundChannelModel inbound && inbound.config != null) {
             inbound.config.subscriptions().forEach(subscriptions);
         }

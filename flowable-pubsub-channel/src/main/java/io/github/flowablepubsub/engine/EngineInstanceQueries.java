@@ -88,8 +88,11 @@ final class EngineInstanceQueries implements InstanceQueries {
     public Sends sends(int limit) {
         return transactions.call(session -> {
             Sends sends = new SendQuery(session).find(null, null, limit);
-            List<String> senders =
-                    sends.unsent().stream().map(Sends.Send::instance).distinct().toList();
+            List<String> senders = sends.unsent().stream()
+                    .map(Sends.Send::instance)
+                    .filter(id -> !id.isEmpty())
+                    .distinct()
+                    .toList();
             return new Sends(sends.channels(), sends.unsent(), keys(session, senders));
         });
     }

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.engine;
 
+import io.github.flowablepubsub.channel.OtherSchemas;
 import io.github.flowablepubsub.channel.capacity.NodeCapacity;
 import io.github.flowablepubsub.delivery.StuckDelivery;
 import io.github.flowablepubsub.delivery.correlation.BypassedExtensions;
@@ -13,6 +14,7 @@ import io.github.flowablepubsub.operations.InstanceStatus;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.operations.TableState;
 import io.github.flowablepubsub.operations.monitoring.InstanceMonitor;
+import io.github.flowablepubsub.publisher.Outbox;
 import io.github.flowablepubsub.publisher.PubSubPublisher;
 import io.github.flowablepubsub.store.MatchKeys;
 import io.github.flowablepubsub.subscriber.ConsumerStatus;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.flowable.common.engine.api.Engine;
 import org.flowable.common.engine.api.engine.EngineLifecycleListener;
+import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +50,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     private final Components node;
     private final EventRegistryEngineConfiguration registry;
     private final PubSubPublisher publisher;
+    private final Outbox outbox;
     private final SetupWarnings warnings;
     private final ChannelRefresh channels;
 
@@ -55,12 +59,20 @@ public final class PubSubRuntime implements EngineLifecycleListener {
 
     PubSubRuntime(
             Components node,
+            ProcessEngineConfigurationImpl engine,
             EventRegistryEngineConfiguration registry,
             PubSubPublisher publisher,
             SetupWarnings warnings) {
         this.node = node;
         this.registry = registry;
         this.publisher = publisher;
+        OtherSchemas schemas = node.otherSchemas;
+        this.outbox = new Outbox(
+                engine,
+                registry,
+                node.transactions,
+                () -> schemas == null || schemas.isInOwnSchema(),
+                node.settings.sweepInterval);
         this.warnings = warnings;
         this.channels = new ChannelRefresh(node, registry, warnings, this::isRunning);
         node.refreshChannels = channels::refreshAndWait;
@@ -69,6 +81,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     /** Starts the plugin, unless {@link PubSubSettings#setAutoStart} has switched that off. Flowable calls this. */
     @Override
     public void onEngineBuilt(Engine engine) {
+        outbox.engineBuilt();
         if (node.settings.autoStart) {
             start();
         }
@@ -131,6 +144,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     void close() {
         stop();
         node.events.close();
+        outbox.close(node.settings.stopTimeout);
         publisher.close(node.settings.stopTimeout);
         node.subscribers.close();
         node.scheduler.shutdownNow();
@@ -227,6 +241,15 @@ public final class PubSubRuntime implements EngineLifecycleListener {
 
     NodeCapacity capacity() {
         return node.capacity;
+    }
+
+    Outbox outbox() {
+        return outbox;
+    }
+
+    void outboundChannelDeployed() {
+        capacity().reserveForSends();
+        outbox.channelDeployed();
     }
 
     Consumer<Change> wakeUps() {

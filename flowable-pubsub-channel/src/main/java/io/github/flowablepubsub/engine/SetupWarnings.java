@@ -83,7 +83,7 @@ final class SetupWarnings implements EngineLifecycleListener {
             if (executorWarnings.allows(channel)) {
                 log.warn(
                         "Outbound channel {} is deployed, but the async executor is off on this node. Unless another node runs"
-                                + " it, events stay PENDING and are never published. Set flowable.async-executor-activate=true,"
+                                + " it, send jobs stay PENDING and are never published. Set flowable.async-executor-activate=true,"
                                 + " or call setAsyncExecutorActivate(true)",
                         channel);
             }

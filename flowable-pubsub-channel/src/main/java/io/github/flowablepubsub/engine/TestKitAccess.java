@@ -7,6 +7,7 @@ import io.github.flowablepubsub.channel.pipeline.KeyReader;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.publisher.Outbox;
 import io.github.flowablepubsub.reading.FixTarget;
 import io.github.flowablepubsub.store.KeyedMessage;
 import io.github.flowablepubsub.store.MatchKeys;
@@ -32,9 +33,11 @@ public final class TestKitAccess {
     public record Receiver(String instance, @Nullable String elementId) {}
 
     private final Components node;
+    private final Outbox outbox;
 
     public TestKitAccess(PubSubRuntime runtime) {
         node = runtime.node();
+        outbox = runtime.outbox();
     }
 
     public void stopWorkers(Duration timeout) {
@@ -56,6 +59,11 @@ public final class TestKitAccess {
     /** Makes one delivery attempt for the oldest open message of a lane, on the caller's thread. */
     public void deliverNext(String channel, String tenant, String orderKey) {
         node.relay.deliverNext(new Lane(new ChannelId(channel, tenant), orderKey));
+    }
+
+    /** Waits until the node has attempted its committed synchronous sends. Returns false after the timeout. */
+    public boolean awaitSends(Duration timeout) {
+        return outbox.awaitIdle(timeout);
     }
 
     /** Returns whether an open message that was published before its due date holds the timer with this job id. */

@@ -8,6 +8,7 @@ import io.github.flowablepubsub.store.AfterCommit;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.LostRaces;
+import io.github.flowablepubsub.store.OutboxIds;
 import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +35,7 @@ record JobRetry(InboxTransactions transactions, InstanceQueries instances, DeadN
 
     private static final ChannelId NO_CHANNEL = new ChannelId("", "");
 
-    /** Retries the job of a failed send. The event keeps its id. */
+    /** Retries the job or the outbox row of a failed send. The event keeps its id. */
     boolean retrySend(String job, OperatorAction action) {
         return unlessMoved(job, session -> retrySend(session, job, action));
     }
@@ -102,7 +103,11 @@ record JobRetry(InboxTransactions transactions, InstanceQueries instances, DeadN
 
     private boolean retrySend(InboxSession session, String job, OperatorAction action) {
         Sends.Send send = instances.unsent(session, job);
-        if (send == null || makeExecutable(session, send.instance(), job) == null) {
+        Long row = OutboxIds.rowOf(job);
+        if (send == null
+                || (row == null
+                        ? makeExecutable(session, send.instance(), job) == null
+                        : session.outbox().retry(row) == 0)) {
             return false;
         }
         ChannelId channel = new ChannelId(Keys.column(send.channel()), send.tenant());
@@ -149,7 +154,9 @@ record JobRetry(InboxTransactions transactions, InstanceQueries instances, DeadN
     }
 
     private ActionMapper.Subject subject(InboxSession session, ChannelId channel, String instance) {
-        return new ActionMapper.Subject(channel, null, null, instances.keyOf(session, instance), instance);
+        return instance.isEmpty()
+                ? new ActionMapper.Subject(channel, null, null, null, null)
+                : new ActionMapper.Subject(channel, null, null, instances.keyOf(session, instance), instance);
     }
 
     /**

@@ -15,6 +15,7 @@ import io.github.flowablepubsub.support.Backoff;
 import io.github.flowablepubsub.support.LogLimit;
 import io.github.flowablepubsub.support.Logs;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Publishes messages one by one, and waits for each confirmation. The client library's batching publisher is not used,
+ * Publishes messages, and waits for each confirmation. The client library's batching publisher is not used,
  * because it could still send a message after the send job has failed.
  */
 @Internal
@@ -49,36 +50,36 @@ public final class PubSubPublisher {
     private final LogLimit<String> publishing = LogLimit.once();
 
     /**
-     * Publishes one message and waits for the confirmation.
+     * Publishes messages in one request, and waits for the confirmation.
      *
      * @throws PublishException if Pub/Sub has not confirmed the message in time; the message may still have been
      *     published
      */
-    void publish(Connections connections, OutboundChannelConfig channel, PubsubMessage message) {
+    void publish(Connections connections, OutboundChannelConfig channel, List<PubsubMessage> messages, Sender sender) {
         PubSubConnection connection = connections.outbound(channel.key(), channel.connection());
         Destination destination = new Destination(connection, connection.fullTopicName(channel.topic()));
         try {
-            send(destination, channel, message);
+            send(destination, channel, messages, sender);
         } catch (PublishException e) {
             // An emulator forgets its topics when it restarts.
             if (!(e.getCause() instanceof NotFoundException)
                     || !connections.autoCreate().topic(channel.topic())) {
                 throw e;
             }
-            send(destination, channel, message);
+            send(destination, channel, messages, sender);
         }
     }
 
-    private void send(Destination destination, OutboundChannelConfig channel, PubsubMessage message) {
-        Sender sender = Sender.current();
+    private void send(
+            Destination destination, OutboundChannelConfig channel, List<PubsubMessage> messages, Sender sender) {
         Duration giveUpAfter = channel.publisher().giveUpAfter();
-        Duration retryFor = sender == Sender.JOB ? giveUpAfter : Duration.ZERO;
+        Duration retryFor = sender == Sender.JOB || sender == Sender.OUTBOX ? giveUpAfter : Duration.ZERO;
         // If Flowable retries the job, do not let the circuit breaker reject the send: each rejection would use up one
         // of the job's limited retries.
         boolean failsFast = sender != Sender.JOB_WITH_RETRY_CYCLE && !giveUpAfter.isZero();
         Result result;
         try {
-            result = throughBreaker(destination, message, channel.publisher().timeout(), failsFast);
+            result = throughBreaker(destination, messages, channel.publisher().timeout(), failsFast);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new PublishException(
@@ -105,7 +106,8 @@ public final class PubSubPublisher {
         }
     }
 
-    private Result throughBreaker(Destination destination, PubsubMessage message, Duration timeout, boolean failsFast)
+    private Result throughBreaker(
+            Destination destination, List<PubsubMessage> messages, Duration timeout, boolean failsFast)
             throws InterruptedException {
         CircuitBreaker breaker = breakers.computeIfAbsent(destination, any -> new CircuitBreaker());
         PublishFailure known = failsFast ? breaker.enter() : null;
@@ -114,7 +116,7 @@ public final class PubSubPublisher {
         }
         try {
             long start = System.nanoTime();
-            Result result = withRetries(destination, message, timeout);
+            Result result = withRetries(destination, messages, timeout);
             if (result instanceof Failed failed && failed.failure().isTransient()) {
                 breaker.timedOut(start, failed.failure());
             } else {
@@ -127,11 +129,11 @@ public final class PubSubPublisher {
     }
 
     /** Retries transient failures with exponential backoff, until the timeout ends. */
-    private Result withRetries(Destination destination, PubsubMessage message, Duration timeout)
+    private Result withRetries(Destination destination, List<PubsubMessage> messages, Duration timeout)
             throws InterruptedException {
         PublishRequest request = PublishRequest.newBuilder()
                 .setTopic(destination.topic())
-                .addMessages(message)
+                .addAllMessages(messages)
                 .build();
         long end = System.nanoTime() + timeout.toNanos();
         Duration left = timeout;

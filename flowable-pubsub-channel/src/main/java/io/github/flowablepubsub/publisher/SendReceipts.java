@@ -14,9 +14,8 @@ import org.flowable.engine.impl.util.ProcessDefinitionUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records Pub/Sub's confirmation on the activity instance of the running send task, in the task's transaction. For a
- * task with {@code sendSynchronously} this costs no extra SQL statement, because the activity instance is not inserted
- * yet.
+ * Records the send on the activity instance of the running send task, in the task's transaction. For a task with
+ * {@code sendSynchronously} this costs no extra SQL statement, because the activity instance is not inserted yet.
  */
 final class SendReceipts {
 
@@ -25,18 +24,9 @@ final class SendReceipts {
 
     private SendReceipts() {}
 
-    /**
-     * Records on the running send task that Pub/Sub has confirmed its event. A synchronous send may call this earlier,
-     * because the record commits only after the confirmation. Does nothing if the event comes from a case, or from code
-     * that calls the event registry.
-     */
-    static void confirmed(String channel, String event) {
-        CommandContext command = Context.getCommandContext();
-        ActivityInstanceEntity task = command == null ? null : runningTask(command, channel, event);
-        if (task == null) {
-            return;
-        }
-        ProcessEngineConfigurationImpl engine = CommandContextUtil.getProcessEngineConfiguration(command);
+    /** Records that Pub/Sub has confirmed the task's event, or will have once the event has left the outbox. */
+    static void record(ActivityInstanceEntity task, String channel) {
+        ProcessEngineConfigurationImpl engine = CommandContextUtil.getProcessEngineConfiguration();
         String channels = SendReceipt.parse(task.getAssignee())
                 .map(earlier -> earlier.channels() + "," + channel)
                 .orElse(channel);
@@ -44,7 +34,12 @@ final class SendReceipts {
         engine.getHistoryManager().updateHistoricActivityInstance(task);
     }
 
-    private static @Nullable ActivityInstanceEntity runningTask(CommandContext command, String channel, String event) {
+    /** Returns null if the event comes from a case, or from code that calls the event registry. */
+    static @Nullable ActivityInstanceEntity runningTask(String channel, String event) {
+        CommandContext command = Context.getCommandContext();
+        if (command == null) {
+            return null;
+        }
         if (command.getAttribute(SENDER) instanceof ExecutionEntity sender) {
             return CommandContextUtil.getActivityInstanceEntityManager(command).findUnfinishedActivityInstance(sender);
         }

@@ -12,7 +12,9 @@ enum Sender {
     /** The job of a send task that has its own {@code failedJobRetryTimeCycle}. */
     JOB_WITH_RETRY_CYCLE,
     /** A task with {@code sendSynchronously}, a case, or application code. */
-    CALLER;
+    CALLER,
+    /** Whoever publishes a row of the outbox. */
+    OUTBOX;
 
     static Sender current() {
         CommandContext command = Context.getCommandContext();

@@ -93,6 +93,10 @@ public final class InboxSession {
         return session.getCustomMapper(TimerMapper.class);
     }
 
+    public OutboxMapper outbox() {
+        return session.getCustomMapper(OutboxMapper.class);
+    }
+
     public WatermarkMapper watermarks() {
         return session.getCustomMapper(WatermarkMapper.class);
     }

@@ -110,6 +110,7 @@ public final class InboxTransactions {
                 EngineMapper.class,
                 ExecutorMapper.class,
                 WatermarkMapper.class,
+                OutboxMapper.class,
                 ActionMapper.class,
                 InstanceMapper.class,
                 InstanceLockMapper.class,

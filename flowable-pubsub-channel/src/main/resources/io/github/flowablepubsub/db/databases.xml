@@ -44,6 +44,10 @@
     <sql id="statementTime" databaseId="postgres">statement_timestamp()</sql>
     <sql id="statementTime" databaseId="mysql">current_timestamp(6)</sql>
 
+    <!-- "clock" for a statement late in the app's transaction. H2 can only tell the transaction's start. -->
+    <sql id="statementClock"><include refid="pubsub.clock"/></sql>
+    <sql id="statementClock" databaseId="postgres"><include refid="pubsub.micros"><property name="column" value="statement_timestamp()"/></include></sql>
+
     <!-- The database's current time minus the given microseconds. -->
     <sql id="ago" databaseId="h2"><include refid="pubsub.time"><property name="micros" value="(cast(extract(epoch from current_timestamp(6)) * 1000000 as bigint) - ${micros})"/></include></sql>
     <sql id="ago" databaseId="postgres"><include refid="pubsub.time"><property name="micros" value="(cast(extract(epoch from current_timestamp(6)) * 1000000 as bigint) - ${micros})"/></include></sql>

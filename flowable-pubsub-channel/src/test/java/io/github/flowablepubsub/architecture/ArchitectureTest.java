@@ -119,7 +119,7 @@ class ArchitectureTest {
     void onlyTheClassesOfSpringsTransactionsDependOnSpring() {
         assertThat(Stream.concat(classesThatUse("org.springframework"), classesThatUse("org.flowable.common.spring"))
                         .map(JavaClass::getSimpleName))
-                .containsOnly("SpringTransaction", "ChainedTransaction");
+                .containsOnly("SpringTransaction", "ChainedTransaction", "SpringSends");
     }
 
     private static String layer(String packageName) {

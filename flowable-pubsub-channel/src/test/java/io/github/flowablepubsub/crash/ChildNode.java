@@ -20,10 +20,10 @@ import org.awaitility.core.TerminalFailureException;
  * A node in a child JVM, which a test can kill. The child exits when its standard input closes, so it never outlives
  * the test's JVM.
  */
-final class ChildNode implements AutoCloseable {
+public final class ChildNode implements AutoCloseable {
 
     /** The prefix that distinguishes the child JVM's notifications to the test from its log output. */
-    static final String SIGNAL = "@@ ";
+    public static final String SIGNAL = "@@ ";
 
     private final String name;
     private final Process process;
@@ -61,7 +61,7 @@ final class ChildNode implements AutoCloseable {
                 role.sweep().toString());
     }
 
-    static ChildNode start(String name, String heap, Class<?> main, String... arguments) {
+    public static ChildNode start(String name, String heap, Class<?> main, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -112,7 +112,7 @@ final class ChildNode implements AutoCloseable {
     /**
      * Waits until the child JVM has printed at least {@code count} distinct notifications that start with the prefix.
      */
-    void awaitSignals(String prefix, int count) {
+    public void awaitSignals(String prefix, int count) {
         try {
             await(name + " to tell " + count + " times " + prefix)
                     .pollInterval(Duration.ofMillis(10))
@@ -129,7 +129,7 @@ final class ChildNode implements AutoCloseable {
     }
 
     /** Sends SIGKILL, and waits until the process has ended. */
-    void kill() {
+    public void kill() {
         try {
             if (!process.destroyForcibly().waitFor(20, TimeUnit.SECONDS)) {
                 throw new IllegalStateException(name + " does not die");

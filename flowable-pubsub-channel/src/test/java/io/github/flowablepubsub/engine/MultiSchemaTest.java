@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.lab.Lab;
@@ -111,6 +112,13 @@ class MultiSchemaTest {
                     Lab.eventually("stored", () -> databases.get("north").rows("WAITING") == 1);
                 }
 
+                for (String tenant : tenants.getAllTenants()) {
+                    assertThat(tenants.as(tenant, () -> sendTwiceAndFailOnce(engine, server, tenant + "Out")))
+                            .isOne();
+                }
+                assertThat(databases.get("south").count("FLW_PUBSUB_OUTBOX", "1 = 1"))
+                        .isZero();
+
                 tenants.as("south", () -> {
                     engine.getRepositoryService().deleteDeployment(south);
                     return null;
@@ -125,6 +133,26 @@ class MultiSchemaTest {
                 });
             }
         }
+    }
+
+    /** Returns the number of published events. No thread of the plugin would find a row in another schema. */
+    private static int sendTwiceAndFailOnce(ProcessEngine engine, PubSubServer server, String topic) {
+        server.createTopic(topic);
+        String process = Models.chain(
+                "sending",
+                Models.sendTask("send", "sent", topic, "<flowable:sendSynchronously>true</flowable:sendSynchronously>"),
+                "<serviceTask id=\"step\" flowable:expression=\"${auftragId.substring(3)}\"/>");
+        engine.getRepositoryService()
+                .createDeployment()
+                .addString("sent.event", Models.event("sent"))
+                .addString("out.channel", Models.outbound(topic, "{}"))
+                .addString("sending.bpmn", process)
+                .deploy();
+        var runtime = engine.getRuntimeService();
+        assertThatThrownBy(() -> runtime.startProcessInstanceByKey("sending", Map.of("auftragId", "A")))
+                .hasRootCauseInstanceOf(StringIndexOutOfBoundsException.class);
+        runtime.startProcessInstanceByKey("sending", Map.of("auftragId", "A-100"));
+        return server.published(topic).size();
     }
 
     private static String deploy(ProcessEngine engine, Tenants tenants, String tenant) {

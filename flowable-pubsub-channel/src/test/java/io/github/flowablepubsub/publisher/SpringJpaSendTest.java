@@ -11,6 +11,7 @@ import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
@@ -31,6 +32,8 @@ import org.hibernate.cfg.Configuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -49,6 +52,9 @@ class SpringJpaSendTest {
     public static class Purchase {
         @Id
         public long id;
+
+        @Column(unique = true)
+        public String number;
 
         @Transient
         Runnable whenStored;
@@ -88,6 +94,27 @@ class SpringJpaSendTest {
         assertThat(server.published("placed")).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aUniqueKeyThatBreaksAtTheLastFlushPublishesNothing(boolean secondDataSource) {
+        DataSource engines = secondDataSource ? TestDatabase.POSTGRES.create().source() : pool;
+        startEngine(configuration -> configuration.setDataSource(engines));
+        Consumer<Long> order = id -> transaction.executeWithoutResult(any -> {
+            Purchase purchase = new Purchase();
+            purchase.id = id;
+            purchase.number = "4711";
+            purchase.whenStored = () -> {};
+            SharedEntityManagerCreator.createSharedEntityManager(jpa).persist(purchase);
+            start("atOnce");
+        });
+
+        order.accept(1L);
+        assertThatThrownBy(() -> order.accept(2L)).hasStackTraceContaining("duplicate key");
+
+        assertThat(instances("atOnce")).isOne();
+        assertThat(server.published("placed")).hasSize(1);
+    }
+
     @Test
     void anEntityListenerInAJobMayCallFlowableOnASecondDataSource() {
         DataSource second = TestDatabase.POSTGRES.create().source();
@@ -105,8 +132,9 @@ class SpringJpaSendTest {
 
     /** Such an engine commits with each command, before the app's transaction. */
     @Test
-    void anEngineWithItsOwnPoolPublishesBeforeItsOwnCommit() {
-        var own = (UnpooledDataSource) TestDatabase.POSTGRES.create().source();
+    void anEngineWithItsOwnPoolPublishesAfterItsOwnCommit() {
+        Database engines = TestDatabase.POSTGRES.create();
+        var own = (UnpooledDataSource) engines.source();
         startEngine(configuration -> configuration
                 .setJdbcDriver(own.getDriver())
                 .setJdbcUrl(own.getUrl())
@@ -121,8 +149,9 @@ class SpringJpaSendTest {
         assertThat(server.published("placed")).hasSize(1);
 
         server.deleteTopic("placed");
-        assertThatThrownBy(() -> start("atOnce")).hasMessageContaining("Channel placed can't publish");
-        assertThat(instances("atOnce")).isOne();
+        start("atOnce");
+        assertThat(instances("atOnce")).isEqualTo(2);
+        eventually("the failure", () -> engines.count("FLW_PUBSUB_OUTBOX", "STATE_ = 'FAILING'") == 1);
     }
 
     /** Spring gives a callback to the inner transaction, although the instance belongs to the outer one. */
@@ -138,8 +167,13 @@ class SpringJpaSendTest {
             inner.setRollbackOnly();
         }));
         assertThat(instances("atOnce")).isOne();
+        eventually("an empty outbox", () -> primary.count("FLW_PUBSUB_OUTBOX", "1 = 1") == 0);
         assertThat(server.published("placed")).hasSize(1);
 
+        transaction.executeWithoutResult(outer -> {
+            new TransactionTemplate(archive).executeWithoutResult(inner -> start("atOnce"));
+            outer.setRollbackOnly();
+        });
         transaction.executeWithoutResult(alone -> {
             start("atOnce");
             alone.setRollbackOnly();

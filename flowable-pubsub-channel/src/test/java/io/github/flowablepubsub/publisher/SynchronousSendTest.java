@@ -7,9 +7,9 @@ import static io.github.flowablepubsub.lab.Models.userTask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Sends without a job: they are published only if their transaction is about to commit. */
+/** Sends without a job: they are published if and only if their transaction commits. */
 @Tag("spring-boot")
 class SynchronousSendTest {
     private static final AtomicInteger FAILURES = new AtomicInteger();
@@ -71,6 +71,26 @@ class SynchronousSendTest {
 
     static List<String> published(String topic) {
         return published(LAB.server, topic);
+    }
+
+    private static List<Sends.Send> unsent(String channel) {
+        return LAB.node.pubsub.inbox().sends(100).unsent().stream()
+                .filter(send -> send.channel().equals(channel))
+                .toList();
+    }
+
+    /** A delivery leaves its sends to another thread. */
+    private static List<String> publishedInTheEnd(String channel) {
+        Lab.eventually("no unsent event", () -> unsent(channel).isEmpty());
+        return published(channel);
+    }
+
+    private static void createTopicAndRetry(String channel) {
+        Lab.eventually("the failure", () -> unsent(channel).get(0).error() != null);
+        Sends.Send failed = unsent(channel).get(0);
+        assertThat(failed.error()).contains("Channel " + channel + " can't publish");
+        LAB.server.createTopic(channel);
+        LAB.node.pubsub.inbox().retrySend(failed.job(), "operator", null);
     }
 
     @Test
@@ -121,7 +141,7 @@ class SynchronousSendTest {
 
         LAB.complete("retriedIn", "R-1", "DONE");
 
-        assertThat(published("retried")).containsExactly("send");
+        assertThat(publishedInTheEnd("retried")).containsExactly("send");
     }
 
     @Test
@@ -134,39 +154,35 @@ class SynchronousSendTest {
         LAB.complete("allIn", "B-1", "DONE");
 
         assertThat(CALLS).hasValue(50);
-        assertThat(published("all")).hasSize(25);
+        assertThat(publishedInTheEnd("all")).hasSize(25);
     }
 
     @Test
-    void aFailedPublishRollsTheCallersTransactionBack() {
+    void aFailedPublishLeavesTheCallersTransactionCommitted_andItsRetryPublishesOnce() {
         deployChannel("gone");
         LAB.server.deleteTopic("gone");
         LAB.node.deployProcess(chain("gone", send("send", "gone"), userTask("afterwards")));
 
-        assertThatThrownBy(() -> LAB.startOrder("gone", "A-1")).hasMessageContaining("Channel gone can't publish");
+        LAB.startOrder("gone", "A-1");
 
-        assertThat(LAB.tasksOf("gone")).isZero();
+        assertThat(LAB.tasksOf("gone")).isOne();
+        createTopicAndRetry("gone");
+        assertThat(publishedInTheEnd("gone")).containsExactly("send");
     }
 
     @Test
-    void aFailedPublishRollsADeliveryBack_andItsRetryPublishesOnce() {
+    void aFailedPublishLeavesADeliveryDone_andItsRetryPublishesOnce() {
         deployChannel("later");
         LAB.server.deleteTopic("later");
         LAB.channel("laterIn", "{\"retry\": {\"giveUpAfter\": \"PT0S\"}}");
         LAB.node.deployProcess(chain("later", catchEvent("wait"), send("send", "later"), userTask("afterwards")));
         LAB.startOrder("later", "L-1");
 
-        InboxTable.Row parked = LAB.complete("laterIn", "L-1", "PARKED");
-        assertThat(parked.reason()).isEqualTo("PROCESS_FAILED");
-        assertThat(parked.error()).contains("Channel later can't publish");
-        assertThat(LAB.tasksOf("later")).isZero();
+        LAB.complete("laterIn", "L-1", "DONE");
 
-        LAB.server.createTopic("later");
-        var inbox = LAB.node.pubsub.inbox();
-        inbox.retry(inbox.get(parked.id()).orElseThrow().seen(), "operator");
-        LAB.done(parked);
-        assertThat(published("later")).containsExactly("send");
         assertThat(LAB.tasksOf("later")).isOne();
+        createTopicAndRetry("later");
+        assertThat(publishedInTheEnd("later")).containsExactly("send");
     }
 
     @Test
@@ -182,7 +198,7 @@ class SynchronousSendTest {
         LAB.startOrder("mixed", "A-1");
 
         Lab.eventually("sent", () -> LAB.tasksOf("mixed") == 1);
-        assertThat(published("mixed")).containsExactly("a", "b", "c");
+        assertThat(publishedInTheEnd("mixed")).containsExactly("a", "b", "c");
         assertThat(LAB.server.published("mixed"))
                 .extracting(message -> message.getAttributesOrThrow("flowable-event-id"))
                 .doesNotHaveDuplicates();
@@ -195,5 +211,9 @@ class SynchronousSendTest {
         LAB.node.send("direct", new EventInstanceImpl("direct", List.of()));
 
         assertThat(published("direct")).hasSize(1);
+        LAB.server.deleteTopic("direct");
+        assertThatThrownBy(() -> LAB.node.send("direct", new EventInstanceImpl("direct", List.of())))
+                .hasMessageContaining("Channel direct can't publish");
+        assertThat(unsent("direct")).isEmpty();
     }
 }

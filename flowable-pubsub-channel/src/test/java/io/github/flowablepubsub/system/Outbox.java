@@ -18,14 +18,16 @@ import org.flowable.engine.impl.jobexecutor.AsyncSendEventJobHandler;
 import org.flowable.job.service.JobProcessorContext;
 
 /**
- * Exercises an outbound channel: each order's instance sends two events, one after the other. Checks that, after
+ * Exercises an outbound channel: each order's instance sends four events, of which two have a job. Checks that, after
  * deduplication by event id, each event reaches the topic exactly once and in order.
  */
 final class Outbox {
     /** The name of the channel, its topic, the event and the process. */
     private static final String NAME = "outbox";
 
-    private static final List<String> EVENTS = List.of("first", "second");
+    private static final List<String> EVENTS = List.of("first", "secondAtOnce", "third", "fourthAtOnce");
+
+    private static final String SYNCHRONOUS = "<flowable:sendSynchronously>true</flowable:sendSynchronously>";
 
     enum Fault {
         UNAVAILABLE,
@@ -48,7 +50,9 @@ final class Outbox {
                 Models.outbound(NAME, "{\"timeout\": \"PT1S\"}")));
         node.deployProcess(Models.chain(
                 NAME,
-                EVENTS.stream().map(id -> Models.sendTask(id, NAME, NAME, "")).toArray(String[]::new)));
+                EVENTS.stream()
+                        .map(id -> Models.sendTask(id, NAME, NAME, id.endsWith("AtOnce") ? SYNCHRONOUS : ""))
+                        .toArray(String[]::new)));
     }
 
     void send(String order, Node node) {

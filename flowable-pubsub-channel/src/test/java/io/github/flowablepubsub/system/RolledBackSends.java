@@ -8,12 +8,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.flowable.common.engine.impl.cfg.TransactionState;
+import org.flowable.common.engine.impl.context.Context;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.engine.delegate.JavaDelegate;
 
 /**
- * Each order sends one event by a job and one synchronously, and for some orders the next step then fails once. Pub/Sub
+ * Each order sends one event by a job and one synchronously, and for some orders the next step or the commit then fails once. Pub/Sub
  * also loses some confirmations. Checks that a channel without a deduplication key books each event once.
  */
 final class RolledBackSends {
@@ -25,7 +27,12 @@ final class RolledBackSends {
         @Override
         public void execute(DelegateExecution execution) {
             if (FAILING.remove(execution.getVariable("auftragId", String.class))) {
-                throw new IllegalStateException("the step fails once");
+                if (execution.getId().hashCode() % 2 == 0) {
+                    throw new IllegalStateException("the step fails once");
+                }
+                Context.getTransactionContext().addTransactionListener(TransactionState.COMMITTING, command -> {
+                    throw new IllegalStateException("the commit fails once");
+                });
             }
         }
     }
@@ -68,6 +75,7 @@ final class RolledBackSends {
         }
         Cluster.await("each event to be sent, acked and finished")
                 .until(() -> tasks("sent") == ORDERS
+                        && cluster.database.count("FLW_PUBSUB_OUTBOX", "1 = 1") == 0
                         && cluster.server.stats(topic).unacked() == 0
                         && cluster.database.count("FLW_PUBSUB_INBOX", "STATE_ <> 'DONE'") == 0);
 

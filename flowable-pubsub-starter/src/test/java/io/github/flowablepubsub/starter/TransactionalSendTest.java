@@ -1,10 +1,12 @@
 package io.github.flowablepubsub.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.lab.Models;
+import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.starter.fixtures.TestApp;
 import java.util.List;
 import java.util.Map;
@@ -110,18 +112,22 @@ class TransactionalSendTest {
     }
 
     @Test
-    void aFailedPublishRollsTheAppsTransactionBack() {
+    void aFailedPublishLeavesTheAppsTransactionCommitted() {
+        PubSubInboxService inbox =
+                context.getBean(PubSubEngineConfigurator.class).runtime().inbox();
         APP.server.deleteTopic("placed");
 
-        assertThatThrownBy(() -> inTransaction(transaction -> start("C-1")))
-                .hasMessageContaining("Channel placed can't publish");
+        inTransaction(transaction -> start("C-1"));
 
+        await().until(() -> inbox.sends(1).unsent().get(0).error() != null);
         APP.server.createTopic("placed");
+        inbox.retrySend(inbox.sends(1).unsent().get(0).job(), "operator", null);
+        await().until(() -> published().equals(List.of("C-1")));
         assertThat(context.getBean(RuntimeService.class)
                         .createProcessInstanceQuery()
                         .processInstanceBusinessKey("C-1")
                         .count())
-                .isZero();
+                .isOne();
     }
 
     @ParameterizedTest
@@ -129,7 +135,7 @@ class TransactionalSendTest {
     void aSendFromATransactionalEventListenerIsPublished(TransactionPhase phase) {
         inTransaction(transaction -> context.publishEvent(new Placed("D-" + phase, phase)));
 
-        assertThat(published()).containsExactly("D-" + phase);
+        await().untilAsserted(() -> assertThat(published()).containsExactly("D-" + phase));
     }
 
     @Test
@@ -142,6 +148,6 @@ class TransactionalSendTest {
                     }
                 }));
 
-        assertThat(published()).containsExactly("E-1");
+        await().untilAsserted(() -> assertThat(published()).containsExactly("E-1"));
     }
 }

@@ -9,11 +9,15 @@ import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.publisher.SendTasks;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper;
+import io.github.flowablepubsub.store.OutboxIds;
+import io.github.flowablepubsub.store.OutboxMapper;
 import io.github.flowablepubsub.store.ProgressMapper;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -27,10 +31,11 @@ import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the jobs of send tasks that publish to Pub/Sub, within a transaction. */
+/** Finds the jobs of send tasks that publish to Pub/Sub, and the rows of the outbox, within a transaction. */
 @Internal
 public final class SendQuery {
     private final InstanceMapper mapper;
+    private final OutboxMapper outbox;
     private final Definitions definitions = new Definitions();
     private final Set<String> outbound = new TreeSet<>();
     private final Map<String, Instant> pendingSince = new HashMap<>();
@@ -44,6 +49,7 @@ public final class SendQuery {
 
     public SendQuery(InboxSession session) {
         this.mapper = session.instances();
+        this.outbox = session.outbox();
         DeployedChannels.outbound(CommandContextUtil.getProcessEngineConfiguration())
                 .forEach(channel -> outbound.add(channel.key()));
     }
@@ -53,13 +59,15 @@ public final class SendQuery {
      * them.
      */
     public Sends find(@Nullable Collection<String> instances, @Nullable String job, int limit) {
-        if (outbound.isEmpty()) {
+        if (outbound.isEmpty() && instances != null) { // an outbox row may outlive its channel, and needs its alert
             return new Sends(List.of(), List.of(), Map.of());
         }
+        Long outboxRow = OutboxIds.rowOf(job);
         Map<String, InstanceMapper.JobGroup> groups = new HashMap<>();
         Map<String, Map<Sends.State, Long>> counts = new TreeMap<>();
         outbound.forEach(channel -> counts.put(channel, new EnumMap<>(Sends.State.class)));
-        for (InstanceMapper.JobGroup group : mapper.jobGroups(instances, job)) {
+        for (InstanceMapper.JobGroup group :
+                outbound.isEmpty() ? List.<InstanceMapper.JobGroup>of() : mapper.jobGroups(instances, job)) {
             for (String channel : task(group.definition(), group.activity())
                     .map(Task::channels)
                     .orElse(List.of())) {
@@ -71,21 +79,34 @@ public final class SendQuery {
                 }
             }
         }
+        List<OutboxMapper.Count> rows =
+                job != null && outboxRow == null ? List.of() : outbox.counts(instances, outboxRow);
+        for (OutboxMapper.Count count : rows) {
+            Sends.State state = Sends.State.valueOf(count.state());
+            counts.computeIfAbsent(count.channel(), key -> new EnumMap<>(Sends.State.class))
+                    .merge(state, count.rows(), Long::sum);
+            if (state == Sends.State.PENDING) {
+                pendingSince.merge(
+                        count.channel(), WaitQuery.now().minus(count.age(), ChronoUnit.MICROS), Comparators::min);
+            }
+        }
         List<Sends.Channel> channels = new ArrayList<>();
         counts.forEach((channel, count) -> channels.add(new Sends.Channel(
                 channel,
                 count.getOrDefault(Sends.State.PENDING, 0L),
                 count.getOrDefault(Sends.State.FAILING, 0L),
                 count.getOrDefault(Sends.State.DEAD_LETTERED, 0L))));
-        if (groups.isEmpty() || limit == 0) {
-            return new Sends(channels, List.of(), Map.of());
+        List<Sends.Send> unsent = new ArrayList<>();
+        if (!groups.isEmpty() && limit > 0) {
+            mapper.jobs(groups.keySet(), instances, job, limit)
+                    .forEach(row -> unsent.add(send(row, Objects.requireNonNull(groups.get(row.group())))));
         }
-        return new Sends(
-                channels,
-                mapper.jobs(groups.keySet(), instances, job, limit).stream()
-                        .map(row -> send(row, Objects.requireNonNull(groups.get(row.group()))))
-                        .toList(),
-                Map.of());
+        if (!rows.isEmpty() && limit > 0) {
+            outbox.list(instances, outboxRow, limit).forEach(row -> unsent.add(send(row)));
+        }
+        unsent.sort(Comparator.comparing(Sends.Send::state, Comparator.reverseOrder())
+                .thenComparing(Sends.Send::since, Comparator.nullsLast(Comparator.naturalOrder())));
+        return new Sends(channels, unsent.stream().limit(limit).toList(), Map.of());
     }
 
     /**
@@ -96,6 +117,23 @@ public final class SendQuery {
         Instant now = WaitQuery.now();
         return Map.copyOf(Maps.transformValues(
                 pendingSince, since -> Comparators.max(Duration.between(since, now), Duration.ZERO)));
+    }
+
+    private static Sends.Send send(OutboxMapper.Listed row) {
+        return new Sends.Send(
+                OutboxIds.of(row.id()),
+                Sends.State.valueOf(row.state()),
+                row.channel(),
+                row.tenant(),
+                row.event(),
+                row.instance(),
+                row.execution(),
+                row.businessKey(),
+                row.activity(),
+                Instant.EPOCH.plus(row.createdAt(), ChronoUnit.MICROS),
+                row.nextAttempt() == null ? null : Instant.EPOCH.plus(row.nextAttempt(), ChronoUnit.MICROS),
+                row.error(),
+                row.activityName());
     }
 
     private Sends.Send send(InstanceMapper.JobRow row, InstanceMapper.JobGroup group) {

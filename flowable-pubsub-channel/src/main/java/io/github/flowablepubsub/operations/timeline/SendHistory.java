@@ -6,6 +6,7 @@ import io.github.flowablepubsub.operations.Sends;
 import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.operations.instances.SendQuery;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.OutboxIds;
 import io.github.flowablepubsub.store.ProgressMapper;
 import io.github.flowablepubsub.store.ProgressMapper.ActivityTable;
 import io.github.flowablepubsub.store.SendReceipt;
@@ -45,7 +46,9 @@ final class SendHistory {
         }
         String event = model.getEventType();
         SendReceipt receipt = SendReceipt.parse(run.assignee()).orElse(null);
-        if (receipt != null) {
+        if (receipt != null && isInOutbox(run)) {
+            return Optional.empty();
+        } else if (receipt != null) {
             return Optional.of(new Timeline.Sent(receipt.at(), receipt.channels(), event, instance, run.activity()));
         }
         SendQuery.Task task = sends.task(run.definition(), run.activity()).orElse(null);
@@ -61,6 +64,14 @@ final class SendHistory {
             return Optional.of(new Timeline.Sent(run.completed(), task.channel(), event, instance, run.activity()));
         }
         return Optional.of(new Timeline.Unconfirmed(run.started(), event, instance, run.activity()));
+    }
+
+    /** A synchronous send gets its receipt before it is published. */
+    private boolean isInOutbox(ProgressMapper.SendRun run) {
+        return unsent.stream()
+                .anyMatch(send -> OutboxIds.rowOf(send.job()) != null
+                        && send.execution().equals(run.execution())
+                        && send.activity().equals(run.activity()));
     }
 
     private boolean isOutstanding(ProgressMapper.SendRun run) {

@@ -1,7 +1,9 @@
 package io.github.flowablepubsub.store.transactions;
 
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import javax.sql.DataSource;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
@@ -22,6 +24,9 @@ final class ChainedTransaction implements TransactionSynchronization {
     private final Key key;
     private final OwnTransaction transaction;
     private final List<Runnable> afterLateCommit = new ArrayList<>();
+
+    /** Our savepoint for each of Spring's. One of Spring's that is missing is older than our transaction. */
+    private final IdentityHashMap<Object, @Nullable Savepoint> savepoints = new IdentityHashMap<>();
 
     private ChainedTransaction(Key key, OwnTransaction transaction) {
         this.key = key;
@@ -71,6 +76,21 @@ final class ChainedTransaction implements TransactionSynchronization {
         TransactionSynchronizationManager.unbindResourceIfPossible(key); // an ended transaction may still be bound
         if (transaction.isOpen()) {
             TransactionSynchronizationManager.bindResource(key, this);
+        }
+    }
+
+    /** Spring reports savepoints since version 6.2. */
+    @Override
+    public void savepoint(Object springs) {
+        if (transaction.isOpen()) {
+            savepoints.put(springs, transaction.setSavepoint());
+        }
+    }
+
+    @Override
+    public void savepointRollback(Object springs) {
+        if (transaction.isOpen()) {
+            transaction.rollbackTo(savepoints.get(springs));
         }
     }
 

@@ -16,6 +16,7 @@ import org.flowable.common.engine.impl.cfg.CommandExecutorImpl;
 import org.flowable.common.engine.impl.cfg.TransactionContext;
 import org.flowable.common.engine.impl.cfg.TransactionContextFactory;
 import org.flowable.common.engine.impl.cfg.jta.JtaTransactionContextFactory;
+import org.flowable.common.engine.impl.cfg.standalone.StandaloneMybatisTransactionContext;
 import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.common.engine.impl.interceptor.CommandConfig;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
@@ -46,7 +47,7 @@ public final class MissingTransactions implements EngineLifecycleListener {
     }
 
     /** Spring is optional. No class that names one of its types may be loaded for another engine. */
-    private static boolean isSpringEngine(AbstractEngineConfiguration engine) {
+    public static boolean isSpringEngine(AbstractEngineConfiguration engine) {
         try {
             return Class.forName("org.flowable.common.spring.SpringEngineConfiguration")
                     .isInstance(engine);
@@ -55,10 +56,20 @@ public final class MissingTransactions implements EngineLifecycleListener {
         }
     }
 
-    /** Returns whether the command may commit although the Spring transaction that gets its callbacks rolls back. */
-    public static boolean mayCommitWithoutCallbacks(CommandContext command, TransactionContext transaction) {
-        return command.getAttribute(COMMITS_AT_ITS_END) != null
-                || (transaction instanceof SpringCommand spring && spring.mayOutliveCallbacks());
+    /** Returns whether the command's changes are committed before it is closed, whatever surrounds it. */
+    public static boolean commitsAtItsEnd(CommandContext command, TransactionContext transaction) {
+        return transaction instanceof StandaloneMybatisTransactionContext
+                || command.getAttribute(COMMITS_AT_ITS_END) != null;
+    }
+
+    /** Returns whether Spring's callbacks may belong to another transaction than the command's changes. */
+    public static boolean mayOutliveCallbacks(TransactionContext transaction) {
+        return transaction instanceof SpringCommand spring && spring.mayOutliveCallbacks();
+    }
+
+    /** Returns whether the commands of this Spring engine commit with the Spring transaction around them. */
+    public static boolean joinsSpringsTransactions(AbstractEngineConfiguration engine) {
+        return SpringTransaction.sharesConnectionsOf(engine.getDataSource());
     }
 
     /** Covers the engines that are built so far and share the process engine's sessions, such as the case engine. */

@@ -75,13 +75,33 @@ final class OwnTransaction {
 
             @Override
             public void closeFailure(CommandContext failed) {
-                try {
-                    connection.rollback(before);
-                } catch (SQLException e) {
-                    lost = e;
-                }
+                rollbackTo(before);
             }
         });
+    }
+
+    /** Returns null if the transaction is lost. */
+    @Nullable
+    Savepoint setSavepoint() {
+        try {
+            return connection.setSavepoint();
+        } catch (SQLException e) {
+            lost = e;
+            return null;
+        }
+    }
+
+    /** Undoes the changes since a savepoint, or all changes for null. The transaction stays open. */
+    void rollbackTo(@Nullable Savepoint savepoint) {
+        try {
+            if (savepoint == null) {
+                connection.rollback();
+            } else {
+                connection.rollback(savepoint);
+            }
+        } catch (SQLException e) {
+            lost = e;
+        }
     }
 
     boolean isOpen() {

@@ -47,6 +47,30 @@ create table if not exists FLW_PUBSUB_AUDIT (
     index FLW_PUBSUB_AUDIT_INSTANCE (INSTANCE_ID_)
 ) engine=InnoDB default charset=utf8mb4 collate=utf8mb4_bin;
 
+create table if not exists FLW_PUBSUB_OUTBOX (
+    ID_ bigint not null auto_increment primary key,
+    CHANNEL_KEY_ varchar(255) not null,
+    CHANNEL_TENANT_ID_ varchar(255) default '' not null,
+    TENANT_ID_ varchar(255) default '' not null,
+    EVENT_KEY_ varchar(255) not null,
+    LANE_ varchar(64),
+    INSTANCE_ID_ varchar(255),
+    EXECUTION_ID_ varchar(255),
+    BUSINESS_KEY_ varchar(255),
+    ACTIVITY_ID_ varchar(255),
+    ACTIVITY_NAME_ varchar(255),
+    MESSAGE_ longblob not null,
+    SIZE_ integer not null,
+    STATE_ varchar(16) not null,
+    OWNER_ varchar(64),
+    CREATED_AT_ bigint not null,
+    NEXT_ATTEMPT_ bigint not null,
+    FAILED_SINCE_ bigint,
+    FAILURES_ integer default 0 not null,
+    LAST_ERROR_ varchar(4000),
+    index FLW_PUBSUB_OUTBOX_LANE (LANE_, ID_)
+) engine=InnoDB default charset=utf8mb4 collate=utf8mb4_bin;
+
 create table if not exists FLW_PUBSUB_WATERMARK (
     CONSUMER_ varchar(64) not null,
     SUBSCRIPTION_ varchar(1000) not null,

@@ -3,6 +3,7 @@ package io.github.flowablepubsub.operations.timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.lab.CountedSource;
+import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.operations.Timeline;
@@ -45,7 +46,12 @@ class TimelineH2Test extends TimelineContract {
             assertThat(lab.database.count(
                             "ACT_HI_ACTINST", "PROC_INST_ID_ = '" + instance + "' and ASSIGNEE_ like 'pubsub %Z out'"))
                     .isEqualTo(1);
-            assertThat(entries(instance, Timeline.Sent.class)).hasSize(1);
+            assertThat(statements)
+                    .filteredOn(statement -> statement.is("FLW_PUBSUB_OUTBOX"))
+                    .hasSize(2);
+            Lab.eventually(
+                    "the outbox row's removal",
+                    () -> entries(instance, Timeline.Sent.class).size() == 1);
         }
     }
 }

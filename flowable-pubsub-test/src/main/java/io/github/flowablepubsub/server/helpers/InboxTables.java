@@ -27,6 +27,7 @@ public record InboxTables(DataSource database) {
                 Statement query = connection.createStatement()) {
             for (List<String> table : List.of(
                     List.of("INBOX", "inbox messages"),
+                    List.of("OUTBOX", "unsent events"),
                     List.of("AUDIT", "audit entries"),
                     List.of("PAUSE where SCOPE_ is not null", "paused channels"))) {
                 try (ResultSet count = query.executeQuery("select count(*) from " + PREFIX + table.get(0))) {

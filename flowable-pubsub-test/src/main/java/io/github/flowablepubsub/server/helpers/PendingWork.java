@@ -104,6 +104,15 @@ public record PendingWork(Registry server, DataSource database, PolledMessages p
             JOB,
             "ACT_RU_JOB where LOCK_EXP_TIME_ is not null and coalesce(LOCK_OWNER_, '') <> '" + HOLD + "'");
 
+    /** The outbox rows that are being published or retried, and wait behind no other. */
+    private static final Kind SENDS = new Kind(
+            "synchronous sends",
+            "o.ID_, o.CHANNEL_KEY_, o.EVENT_KEY_, o.INSTANCE_ID_",
+            """
+            FLW_PUBSUB_OUTBOX o where o.STATE_ <> 'DEAD_LETTERED'
+                and (o.STATE_ = 'PENDING' or o.OWNER_ is not null or o.NEXT_ATTEMPT_ = 0)
+                and not exists (select 1 from FLW_PUBSUB_OUTBOX b where b.LANE_ = o.LANE_ and b.ID_ < o.ID_)""");
+
     public PendingWork(Registry server, DataSource database) {
         this(server, database, new PolledMessages(database));
     }
@@ -116,6 +125,7 @@ public record PendingWork(Registry server, DataSource database, PolledMessages p
                 WOKEN,
                 TIMERS,
                 RUNNING,
+                SENDS,
                 new Kind(
                         "due jobs that no async executor has acquired", JOB, "ACT_RU_JOB where LOCK_EXP_TIME_ is null"),
                 new Kind("history jobs", "ID_, HANDLER_TYPE_", "ACT_RU_HISTORY_JOB"));
@@ -155,9 +165,10 @@ public record PendingWork(Registry server, DataSource database, PolledMessages p
                 .query("select ID_ from ACT_RU_JOB where LOCK_OWNER_ = ?", row -> row.getString(1), HOLD);
     }
 
-    /** Returns whether a stored message is due, a running job may publish one, or a connected client has one to ack. */
+    /** Returns whether a stored message is due, a running job or a send may publish one, or a connected client has one to ack. */
     public boolean hasMessagesUnderWay() {
-        return !inDatabase(List.of(DUE, WOKEN, RUNNING), new Timestamp(0)).isEmpty()
+        return !inDatabase(List.of(DUE, WOKEN, RUNNING, SENDS), new Timestamp(0))
+                        .isEmpty()
                 || server.stats().values().stream().anyMatch(stats -> stats.openStreams() > 0 && stats.unacked() > 0);
     }
 

@@ -219,6 +219,7 @@ final class Arrivals {
 
     /** Adds the messages that the last step has published as steps, once they are stored. */
     void collectSent() {
+        stage.awaitSends();
         Set<String> known = all().map(message -> String.valueOf(message.id)).collect(Collectors.toSet());
         int before = sent;
         for (String topic : sources.keySet()) {

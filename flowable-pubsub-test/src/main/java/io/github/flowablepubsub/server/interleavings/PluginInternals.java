@@ -57,6 +57,11 @@ final class PluginInternals {
         access.call("startWorkers");
     }
 
+    /** Waits until the node has attempted its committed synchronous sends. Returns false after the timeout. */
+    boolean awaitSends(Duration timeout) {
+        return access.call("awaitSends", timeout).as(Boolean.class);
+    }
+
     /** Tells the plugin which due timers will fire, by their execution id. A message yields to no others. */
     void firesTimers(Predicate<String> executions) {
         access.call("firesTimers", executions);

@@ -73,7 +73,7 @@ final class RunPlayer {
             throw new IllegalStateException("The interleavings can't play cases (CMMN), but a run has started one");
         }
         coverage.addRun(arrivals.arrived(), names);
-        problem = problem.or(this::checkEnd).or(this::runAssertions);
+        problem = problem.or(stage::failedSend).or(this::checkEnd).or(this::runAssertions);
         // Without a timer or a message that has yielded, the steps show the sequence.
         boolean timeMatters = timers.hasFired() || !clock.elapsed().isZero() || deliveries.hasYielded();
         return new RunResult(

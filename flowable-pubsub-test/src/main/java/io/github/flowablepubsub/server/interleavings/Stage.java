@@ -90,6 +90,7 @@ public final class Stage implements AutoCloseable {
         if (!stage.plugin.isRunning()) {
             throw new IllegalStateException("The Pub/Sub plugin is stopped. Start it before the interleavings");
         }
+        stage.awaitSends();
         server.reset(); // waits for the messages in transit, so that the next line sees them
         stage.requireEmpty();
         try {
@@ -121,6 +122,22 @@ public final class Stage implements AutoCloseable {
     Optional<String> deduplicationKey(PluginInternals.Source source, PubsubMessage message) {
         return deduplicationKeys.computeIfAbsent(
                 new Received(source, message), unused -> Optional.ofNullable(plugin.deduplicationKey(source, message)));
+    }
+
+    /** A delivery leaves its synchronous sends to another thread. */
+    void awaitSends() {
+        if (!plugin.awaitSends(timeout)) {
+            throw new IllegalStateException("A synchronous send has not been published within " + timeout);
+        }
+    }
+
+    /** A synchronous send that fails throws nothing, so the run would pass without its event. */
+    Optional<Problem> failedSend() {
+        String sql = "select EVENT_KEY_, LAST_ERROR_ from FLW_PUBSUB_OUTBOX where STATE_ <> 'PENDING' order by ID_";
+        return tables
+                .query(sql, row -> new Problem("Sending " + row.getString(1) + " has failed.", row.getString(2)))
+                .stream()
+                .findFirst();
     }
 
     /** Runs deliveries on their thread, and returns their result. */

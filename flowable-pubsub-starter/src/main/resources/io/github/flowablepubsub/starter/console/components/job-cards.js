@@ -80,7 +80,7 @@ function showSend(send, sender, retry) {
     el(
       "p",
       { class: "quiet" },
-      `At ${send.activityName ?? send.activity}`,
+      send.activity ? `At ${send.activityName ?? send.activity}` : "Unsent",
       send.since && [" since ", time(send.since)],
       send.nextAttempt && [". Next attempt at ", time(send.nextAttempt)],
     ),
@@ -93,7 +93,8 @@ function showSend(send, sender, retry) {
  * @returns {(send: Send) => Content}
  */
 export function senderIn({ correlationKeys }) {
-  return ({ instance, businessKey = correlationKeys[instance] }) => ["for ", orderLink(instance, businessKey)];
+  return ({ instance, businessKey = correlationKeys[instance] }) =>
+    instance !== "" && ["for ", orderLink(instance, businessKey)];
 }
 
 /** @param {Sends} sends */

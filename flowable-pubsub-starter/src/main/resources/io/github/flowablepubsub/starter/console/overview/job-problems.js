@@ -77,7 +77,7 @@ export function sendProblems(sends) {
         name: `Unsent to ${channel}`,
         what: `Unsent: ${deadLettered > 0 ? "Out of retries" : "Being retried"}`,
         cause: first?.error,
-        where: first ? [first.activityName ?? first.activity, channel] : [channel],
+        where: first?.activity ? [first.activityName ?? first.activity, channel] : [channel],
         since: first?.since,
         details: async () => showSends(failed, senderIn(sends), actionButton),
         action:
