@@ -240,20 +240,23 @@ public final class EndedInstances {
             return had + "has ended";
         }
         boolean cameInTime = message.publishedAt().toInstant().isBefore(end);
-        return had + howItEnded(ended.id()) + " on " + end
+        return had
+                + howItEnded(ended.id(), end)
                 + (cameInTime ? ". The message was published before that, so the instance may have needed it" : "");
     }
 
-    private String howItEnded(String instance) {
+    private String howItEnded(String instance, Instant end) {
         HistoricProcessInstance process = engine.isDbHistoryUsed()
                 ? engine.getHistoricProcessInstanceEntityManager().findById(instance)
                 : null;
         if (process == null) {
-            return "ended"; // a case has no end event
+            return "ended at " + end; // a case has no end event
         } else if (process.getEndActivityId() != null) {
-            return "ended at end event " + Texts.printable(process.getEndActivityId());
+            return "ended at " + end + ", at activity " + Texts.printable(process.getEndActivityId());
         }
         String reason = process.getDeleteReason();
-        return reason == null ? "ended" : "was deleted (" + Texts.printable(Texts.storable(reason, 100)) + ")";
+        return reason == null
+                ? "ended at " + end
+                : "was deleted at " + end + " (" + Texts.printable(Texts.storable(reason, 100)) + ")";
     }
 }

@@ -52,7 +52,7 @@ abstract class EndedInstanceContract extends ReturningCustomers {
                     .singleResult()
                     .getEndTime()
                     .toInstant();
-            assertThat(diagnosis.cause()).contains("ended at end event end on " + end);
+            assertThat(diagnosis.cause()).contains("ended at " + end + ", at activity end");
         }
     }
 
@@ -65,7 +65,8 @@ abstract class EndedInstanceContract extends ReturningCustomers {
 
         runtime.deleteProcessInstance(plan, "withdrawn");
 
-        assertThat(diagnosis(unused).cause()).contains(plan, "was deleted (withdrawn)", "published before that");
+        assertThat(diagnosis(unused).cause())
+                .contains(plan, "was deleted at 2", "(withdrawn)", "published before that");
         assertThat(afterAlert(unused)).isEqualTo(PARKED);
     }
 

@@ -81,7 +81,7 @@ class LeftoverCaseTest {
         String closed = paidAndClosed("D");
         Row stray = pay("D", "WAITING");
         assertThat(operator.diagnose(stray.id()).orElseThrow().cause())
-                .contains("Instance " + closed + " of claim had this key, and ended on 2");
+                .contains("Instance " + closed + " of claim had this key, and ended at 2");
 
         lab.inbox.age(stray.messageId(), Duration.ofMinutes(61));
 
