@@ -89,7 +89,9 @@ record ChannelSpec(
                                 afterCorrelation ? "afterCorrelation" : "afterStore",
                                 strict ? "strict" : "correlationKey",
                                 deduplicationKey,
-                                afterCorrelation ? "" : inboxPolicy(),
+                                afterCorrelation
+                                        ? ", \"parking\": {\"onLeftover\": \"" + onLeftover() + "\"}"
+                                        : inboxPolicy(),
                                 hasLookup() ? ", \"expectWithin\": \"P1D\"" : broadcastPolicy());
         String more =
                 """
@@ -130,8 +132,12 @@ record ChannelSpec(
                         givesUp ? "PT0.05S" : "P1D",
                         discardsExpired ? "discard" : "park",
                         waitsForParked ? "wait" : "continue",
-                        // Shipping and billing are then instances of one process, with the same business key.
-                        hasBpmnMessages() ? "deliver" : "park");
+                        onLeftover());
+    }
+
+    /** With BPMN messages, shipping and billing are instances of one process, with the same business key. */
+    private String onLeftover() {
+        return hasBpmnMessages() ? "deliver" : "park";
     }
 
     /** Returns the channel's key, its ack mode and its non-default options, as one line of text. */

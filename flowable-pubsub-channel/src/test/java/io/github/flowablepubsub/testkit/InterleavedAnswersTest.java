@@ -239,14 +239,14 @@ class InterleavedAnswersTest {
         Subscriptions.channel(kit, "lapsing", "{\"events\": {\"paid\": {\"parking\": {\"onNoMatch\": \"discard\"}}}}");
         Interleavings test = kit.sequence(await("wait", "paid"))
                 .message(BILLING, PAID)
-                .message(BILLING, PAID)
+                .message(BILLING, Subscriptions.body("paid", "second"))
                 .runs(2);
 
         assertThatThrownBy(test.allowLeftover("failed")::check).hasMessageStartingWith("A message paid is left over.");
         test.allowLeftover("paid").check();
         kit.sequence(await("wait", "paid"))
                 .message("lapsing", PAID)
-                .message("lapsing", PAID)
+                .message("lapsing", Subscriptions.body("paid", "second"))
                 .runs(2)
                 .check();
     }

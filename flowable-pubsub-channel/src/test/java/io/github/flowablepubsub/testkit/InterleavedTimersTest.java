@@ -272,7 +272,7 @@ class InterleavedTimersTest {
         Interleavings test = kit.sequence(pause("pause", "P1D"), await("wait", "paid"))
                 .action("return", () -> kit.lab.startOrder("order", "4711"))
                 .message(BILLING, PAID)
-                .message(BILLING, PAID)
+                .message(BILLING, Subscriptions.body("paid", "second"))
                 .allTimers(2);
 
         test.replay("a1 pause m1 a2 m2 pause")
@@ -312,8 +312,14 @@ class InterleavedTimersTest {
                 + "<sequenceFlow sourceRef='again' targetRef='writeOff'><conditionExpression>${n == 4}</conditionExpression></sequenceFlow>"
                 + "<endEvent id='writeOff'/>";
 
+        AtomicInteger declines = new AtomicInteger(); // equal answers would be parked as resends
         kit.startOf(Models.definitions("order", attempts))
-                .whenSent(INVOICES, request -> oneOf(answer(PAID), answer(PAID), answer(FAILED)))
+                .whenSent(
+                        INVOICES,
+                        request -> oneOf(
+                                answer(PAID),
+                                answer(PAID),
+                                answer(Subscriptions.body("failed", "try " + declines.incrementAndGet()))))
                 .requireReached("writeOff")
                 .runs(20)
                 .check();
