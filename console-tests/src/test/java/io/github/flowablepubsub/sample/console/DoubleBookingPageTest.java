@@ -425,7 +425,6 @@ class DoubleBookingPageTest extends ConsoleFixture {
 
     @ParameterizedTest
     @CsvSource({
-        "Retry, NO_MATCH, entered manually",
         "Retry, NO_EVENT_DEFINITION, under another event",
         "Retry, AMBIGUOUS, parked again",
         "Retry, DEAD_LETTERED, nacked",

@@ -225,15 +225,19 @@ class InstalmentAdviceTest extends ConsoleFixture {
     }
 
     @Test
-    void theEditPreviewWarnsOfALaterMessageWithTheNewCorrelationKey_butAllowsTheEdit() throws IOException {
+    void theEditPreviewWarnsOfALaterMessageWithTheNewCorrelationKey_andTheEditedMessageIsAConflict()
+            throws IOException {
         begin("contract", "C-2");
         long keyless = publish("paid", "{'id", MessageState.PARKED);
         pay("C-2", 70);
 
         message(keyless);
         assertThat(previewEdit("C-2", 30)).contains(LATER);
-        confirm("The message was edited and retried");
+        confirm("The message was edited, and parked");
 
+        assertThat(message(keyless)).contains("may be a copy");
+        assertThat(bookings).containsExactly(70);
+        inbox.retry(inbox.get(keyless).orElseThrow().seen(), "erika");
         soon().untilAsserted(() -> assertThat(bookings).containsExactly(70, 30));
     }
 
@@ -274,6 +278,7 @@ class InstalmentAdviceTest extends ConsoleFixture {
     void aConflictingDuplicateLinksToItsOriginal_notToAnotherPaymentOfTheSameOrder() throws IOException {
         previewEntry(begin("contract", "C-4"));
         confirm("The message was entered");
+        discard(publish("paid", "{'id': 'C-4', 'amount': 10}", MessageState.PARKED));
         long first = publish("paid", "{'id': 'C-4', 'amount': 30}", "e#4", MessageState.DONE);
         pay("C-4", 70);
 

@@ -184,7 +184,8 @@ class SharedSubscriptionTest {
     private void publish(String channel, int messages, IntFunction<String> order) {
         long waiting = database.rows("WAITING") + messages;
         for (int i = 0; i < messages; i++) {
-            server.publish(channel, ByteString.copyFromUtf8(Models.completion(order.apply(i), i)), Map.of(), "");
+            server.publish(
+                    channel, ByteString.copyFromUtf8(Models.completion(order.apply(i), i)), Models.newEvent(), "");
         }
         Lab.eventually("all to wait", () -> database.rows("WAITING") == waiting);
     }

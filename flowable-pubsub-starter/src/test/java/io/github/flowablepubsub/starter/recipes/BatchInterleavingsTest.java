@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class BatchInterleavingsTest extends AllRecipes {
 
     @Test
-    void eachOrderIsBookedOnce_evenIfItsBatchIsPublishedTwice() {
+    void eachOrderIsBookedOnce_evenIfTwoBatchesListIt() {
         inbox.interleavings()
                 .beforeEach(billing::clear)
                 .message(
@@ -18,7 +18,7 @@ class BatchInterleavingsTest extends AllRecipes {
                         "{\"orders\": [{\"orderId\": \"A-1\", \"amount\": 5}, {\"orderId\": \"A-2\", \"amount\": 7}]}")
                 .message(
                         "batches",
-                        "{\"orders\": [{\"orderId\": \"A-1\", \"amount\": 5}, {\"orderId\": \"A-2\", \"amount\": 7}]}")
+                        "{\"orders\": [{\"orderId\": \"A-2\", \"amount\": 7}, {\"orderId\": \"A-1\", \"amount\": 5}]}")
                 .check(run -> assertThat(billing.calls()).containsExactlyInAnyOrder("book A-1 5", "book A-2 7"));
     }
 }

@@ -38,8 +38,6 @@ import org.springframework.beans.factory.annotation.Autowired;
  */
 class EnteredRecipesTest extends AllRecipes {
 
-    private static final String WITHOUT_DEDUPLICATION = "updates";
-
     /** No channel's file names this event, so the console may have to ask the operator for the channel. */
     private static final String UNNAMED_EVENT = "quoteCreated";
 
@@ -120,9 +118,6 @@ class EnteredRecipesTest extends AllRecipes {
 
     /** Publishes the real message after its entry. If it is parked as a conflict, the manual says to discard it. */
     private void publishLate(Message message) {
-        if (message.topic().equals(WITHOUT_DEDUPLICATION)) {
-            return;
-        }
         inbox.awaitIdle();
         publish(message);
         inbox.awaitIdle();
