@@ -270,6 +270,7 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     }
 
     void modelsDeployed() {
+        node.delivery.correlator().modelsDeployed();
         node.modelCheck.deployed();
     }
 }

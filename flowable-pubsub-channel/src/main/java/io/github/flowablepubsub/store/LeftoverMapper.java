@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the rows that show whether a message's key was used before. */
+/** Finds the rows that show what earlier messages have left: a used key, or values in an instance. */
 @Internal
 public interface LeftoverMapper {
 
@@ -34,4 +34,10 @@ public interface LeftoverMapper {
      * this one, and its newest 100.
      */
     List<Neighbour> neighbours(long row, String key, Collection<String> instances);
+
+    /** The values that a plain BPMN message has set, as in {@link Triggered#fieldHashes}. */
+    record SetFields(String eventKey, String hashes) {}
+
+    /** Finds the last 100 plain BPMN messages that were delivered to an instance. */
+    List<SetFields> setFields(String instance);
 }

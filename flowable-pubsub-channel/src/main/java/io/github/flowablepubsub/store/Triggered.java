@@ -10,9 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The receivers that a message triggered or started. They are stored in the message's row when the row is marked
  * {@code DONE}.
+ *
+ * @param fieldHashes the hashes of the values that a plain BPMN message has set, separated by blanks; null for any other
+ *     message
  */
 @Internal
-public record Triggered(List<Receiver> receivers) {
+public record Triggered(List<Receiver> receivers, @Nullable String fieldHashes) {
 
     public static final Triggered NONE = new Triggered(List.of());
 
@@ -53,6 +56,10 @@ public record Triggered(List<Receiver> receivers) {
 
     public Triggered {
         receivers = receivers.stream().limit(MAX_RECEIVERS).toList();
+    }
+
+    public Triggered(List<Receiver> receivers) {
+        this(receivers, null);
     }
 
     public static Triggered parse(@Nullable String json) {

@@ -394,6 +394,7 @@
             LAST_ERROR_ = coalesce(#{change.storedError,jdbcType=VARCHAR,typeHandler=io.github.flowablepubsub.store.TextTypeHandler$ForError}, LAST_ERROR_),
             INSTANCE_ID_ = #{change.triggered.firstInstance,javaType=string,jdbcType=VARCHAR},
             TRIGGERED_ = #{change.triggered.json,javaType=string,jdbcType=VARCHAR},
+            FIELD_HASHES_ = #{change.triggered.fieldHashes,javaType=string,jdbcType=VARCHAR},
             WAITING_SINCE_ = <include refid="pubsub.instant"><property name="parameter" value="change.waiting.since"/></include>,
             ALARMED_AT_ = <include refid="pubsub.instant"><property name="parameter" value="change.waiting.alarmedAt"/></include>,
             YIELDS_TO_ = #{change.yieldsTo,javaType=long,jdbcType=BIGINT},
@@ -410,6 +411,7 @@
             NEXT_ATTEMPT_ = <include refid="pubsub.statementTime"/>,
             INSTANCE_ID_ = #{triggered.firstInstance,javaType=string,jdbcType=VARCHAR},
             TRIGGERED_ = #{triggered.json,javaType=string,jdbcType=VARCHAR},
+            FIELD_HASHES_ = #{triggered.fieldHashes,javaType=string,jdbcType=VARCHAR},
             REASON_ = null, EXPIRES_AT_ = null, FAILED_SINCE_ = null, WAITING_SINCE_ = null, ALARMED_AT_ = null, YIELDS_TO_ = null
         where <include refid="asSeen"/> and AWAITED_ is null
     </update>

@@ -30,4 +30,10 @@
         order by n.NEXT_ATTEMPT_ desc
     </select>
 
+    <select id="setFields" resultType="io.github.flowablepubsub.store.LeftoverMapper$SetFields" flushCache="true">
+        select EVENT_KEY_, FIELD_HASHES_ from ${prefix}FLW_PUBSUB_INBOX
+        where INSTANCE_ID_ = #{instance} and EVENT_KEY_ is not null and FIELD_HASHES_ is not null
+        order by NEXT_ATTEMPT_ desc limit 100
+    </select>
+
 </mapper>

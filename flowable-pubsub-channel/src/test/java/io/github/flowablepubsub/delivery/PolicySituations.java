@@ -119,6 +119,24 @@ final class PolicySituations {
         situations.put(
                 "an instance waits, and reads a field that the event lacks",
                 c -> publishTo(c, Models.catchEvent("wait").replace("orderCompleted", c.channel)));
+        situations.put("an instance waits at a gateway whose losing branch would erase a variable", c -> {
+            String loser = Models.catchEvent("loser", "other")
+                    .replace("</ext", "<flowable:eventOutParameter source='id' target='auftragId'/></ext");
+            String winner = Models.chainOf(
+                    "<eventBasedGateway id=\"either\"/>", Models.catchEvent("wait", PolicyLab.COMPLETED));
+            lab.node.deployProcess(
+                    Models.definitions("p-" + c.channel, winner + loser + Models.flow("either", "loser")));
+            c.instance("p-" + c.channel);
+            return c.completed();
+        });
+        situations.put("an instance has an earlier message's value of a field that this one lacks", c -> {
+            String twice = Models.chainOf(Models.catchMessage("first"), Models.catchMessage("second"));
+            lab.deployWithMessage(PolicyLab.MESSAGE, twice);
+            c.instance();
+            lab.deployMessageReceiver(PolicyLab.MESSAGE); // as the other situations expect it
+            c.in("DONE", c.raw(PolicyLab.body(PolicyLab.COMPLETED, c.order).replace("}", ", \"completedItems\": 7}")));
+            return c.completed();
+        });
         situations.put("one instance waits, the message is delivered twice", c -> {
             c.instance();
             String id = c.in("DONE", c.completed());

@@ -160,6 +160,13 @@ class SystemTest {
     }
 
     @TestFactory
+    Stream<DynamicTest> noPaymentOrValueIsLostOrUsedTwice() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 9)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed, () -> playRace(node -> {}, nodes -> new LossyModels(nodes, seed).play())));
+    }
+
+    @TestFactory
     Stream<DynamicTest> anUnreadableOldVersionHoldsUpOnlyItsOwnOrders() {
         return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 5)
                 .mapToObj(seed -> DynamicTest.dynamicTest(

@@ -72,7 +72,7 @@ final class Fanout {
     }
 
     Triggered triggered() {
-        return new Triggered(List.copyOf(triggered));
+        return new Triggered(List.copyOf(triggered), MissingFields.hashesOf(targets));
     }
 
     @SuppressWarnings("ReferenceEquality")

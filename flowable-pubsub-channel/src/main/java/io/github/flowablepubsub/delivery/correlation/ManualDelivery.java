@@ -55,13 +55,15 @@ public final class ManualDelivery {
                 locks,
                 () -> ReceiverSelection.chosenByOperator(route.find(), receiver, search.receivers()::details),
                 List::of);
-        refuse(search.checks().forChosenReceiver(channel, new Fanout.Target(route, to)), receiver);
+        Fanout.Target target = new Fanout.Target(route, to);
+        refuse(search.checks().forChosenReceiver(channel, target), receiver);
         boolean unused = tracing.correlate(channel.id(), channel.config().subscriptions(), message, () -> {
             route.deliver(to);
             UnlockedBranches.check(locks);
             return search.appConsumers().handle(route.event);
         });
-        return RowChange.delivered(new Triggered(TriggeredReceivers.of(to, locks.callers())))
+        return RowChange.delivered(new Triggered(
+                        TriggeredReceivers.of(to, locks.callers()), MissingFields.hashesOf(List.of(target))))
                 .withNote(parsed.note());
     }
 
@@ -75,6 +77,8 @@ public final class ManualDelivery {
                         case SUSPENDED -> receiver + " is suspended; activate it, then deliver the message";
                         case NO_MATCH -> receiver + " has not sent its request yet; retry its send job first";
                         case UNKNOWN_FIELD -> error + ". Otherwise add the field to the event, and map it";
+                        case MISSING_FIELD -> error + ". Otherwise edit the message to add the field";
+                        case ERASES_VARIABLE -> error + ". Otherwise fix the model, and migrate the instance";
                         default -> error;
                     });
         }

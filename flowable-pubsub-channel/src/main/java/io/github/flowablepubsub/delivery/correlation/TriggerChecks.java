@@ -105,6 +105,7 @@ public final class TriggerChecks {
                 new Check(Stage.TRIGGER, suspects::check, List.of()),
                 new Check(Stage.TRIGGER, each(model::missingCorrelation), List.of(Action.DELIVER)),
                 new Check(Stage.TRIGGER, each(model::unknownField), List.of()),
+                new Check(Stage.TRIGGER, each(new MissingFields(receivers, findings)::check), List.of()),
                 new Check(Stage.TRIGGER, each(new LosingBranches(receivers, findings)::check), List.of()),
                 // Last, because a message that is parked needs no turn. A retried message keeps its place in time.
                 new Check(Stage.TRIGGER, order::check, List.of(Action.DELIVER)),

@@ -37,6 +37,7 @@ create table FLW_PUBSUB_INBOX (
     RECHECK_ varchar_casesensitive(16),
     MATCH_KEY_ varchar_casesensitive(255),
     YIELDS_TO_ bigint,
+    FIELD_HASHES_ varchar_casesensitive,
     AWAITED_ smallint,
     RESEND_HASH_ varchar_casesensitive(32),
     COPY_OF_ bigint,

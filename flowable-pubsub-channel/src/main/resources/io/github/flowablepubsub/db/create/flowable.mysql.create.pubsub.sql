@@ -131,6 +131,7 @@ create table FLW_PUBSUB_INBOX (
     RECHECK_ varchar(16),
     MATCH_KEY_ varchar(255),
     YIELDS_TO_ bigint,
+    FIELD_HASHES_ text,
     AWAITED_ smallint,
     RESEND_HASH_ varchar(32),
     COPY_OF_ bigint,

@@ -35,6 +35,7 @@ create table if not exists FLW_PUBSUB_WATERMARK (
 
 alter table FLW_PUBSUB_INBOX add column if not exists MATCH_KEY_ varchar_casesensitive(255);
 alter table FLW_PUBSUB_INBOX add column if not exists YIELDS_TO_ bigint;
+alter table FLW_PUBSUB_INBOX add column if not exists FIELD_HASHES_ varchar_casesensitive;
 alter table FLW_PUBSUB_INBOX add column if not exists AWAITED_ smallint;
 alter table FLW_PUBSUB_INBOX add column if not exists RESEND_HASH_ varchar_casesensitive(32);
 alter table FLW_PUBSUB_INBOX add column if not exists COPY_OF_ bigint;

@@ -35,6 +35,7 @@ create table if not exists FLW_PUBSUB_WATERMARK (
 
 alter table FLW_PUBSUB_INBOX add column MATCH_KEY_ varchar(255);
 alter table FLW_PUBSUB_INBOX add column YIELDS_TO_ bigint;
+alter table FLW_PUBSUB_INBOX add column FIELD_HASHES_ text;
 alter table FLW_PUBSUB_INBOX add column AWAITED_ smallint;
 alter table FLW_PUBSUB_INBOX add column RESEND_HASH_ varchar(32);
 alter table FLW_PUBSUB_INBOX add column COPY_OF_ bigint;

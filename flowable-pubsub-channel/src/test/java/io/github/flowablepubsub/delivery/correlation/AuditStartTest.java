@@ -88,6 +88,17 @@ class AuditStartTest {
     }
 
     @Test
+    void anOrderProcessThatIsDeployedLastIsNoticed() {
+        shop.event("last", "amount:integer");
+        deployAudit("last", "last");
+        shop.channel("last", "");
+        shop.expect("DONE", pay("last", "A"));
+
+        deployOrder("last", "");
+        shop.expect(BUFFERED, pay("last", "B"));
+    }
+
+    @Test
     void withAfterCorrelationAnEarlyPaymentIsNacked() {
         deploy("direct", ", 'policy': {'ack': 'afterCorrelation'}");
         String payment = pay("direct", "A");

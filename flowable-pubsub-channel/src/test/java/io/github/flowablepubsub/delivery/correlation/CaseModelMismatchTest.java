@@ -55,6 +55,20 @@ class CaseModelMismatchTest {
     }
 
     @Test
+    void anAuditProcessLeavesAnEarlyMessageForTheCaseThatWaitsForIt() {
+        deployEvent("audited", "text");
+        lab.deployCase(waiting("audited"));
+        lab.node.deployProcess(Models.definitions(
+                "audit", "<startEvent id='start'>" + ModelMismatchTest.receives("audited", "") + "</startEvent>"));
+        String early = lab.server.publish("cases", "{\"type\": \"audited\", \"auftragId\": \"A\", \"text\": \"paid\"}");
+        assertThat(lab.inbox.messageInState(early, "WAITING").error()).contains("case audited waits");
+
+        String instance = lab.startCase("audited", "A");
+        lab.inbox.messageInState(early, "DONE");
+        assertThat(lab.cases().getVariable(instance, "text")).isEqualTo("paid");
+    }
+
+    @Test
     void aCaseWhoseStartReadsAnUnknownFieldStartsOnceAfterTheFix() {
         deployEvent("opened", "words");
         lab.deployCase(waiting("opened")

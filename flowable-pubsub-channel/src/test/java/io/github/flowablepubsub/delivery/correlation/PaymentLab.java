@@ -34,6 +34,7 @@ final class PaymentLab implements AutoCloseable {
     private final List<String> ignored = new ArrayList<>();
     private final CountedSource counted;
     private Node node;
+    private int serial;
 
     PaymentLab(TestDatabase kind, String... ignoredFindings) {
         ignored.addAll(List.of(ignoredFindings));
@@ -85,9 +86,9 @@ final class PaymentLab implements AutoCloseable {
                 .getId();
     }
 
-    /** Publishes a message. Each of the further fields begins with a comma. */
+    /** Publishes a message that equals no other one. Each of the further fields begins with a comma. */
     String publish(String channel, String event, String order, String fields) {
-        return lab.publish(channel, body(event, order, fields));
+        return lab.publish(channel, body(event, order, fields + ", 'serial': " + ++serial));
     }
 
     static String body(String event, String order, String fields) {

@@ -231,6 +231,28 @@ class StallAlertsTest {
                         "<flowable:eventOutParameter source='gone' target='gone'/></extensionElements>"));
                 receive("", "paid", "{'auftragId': '1'}");
             }
+            case MISSING_FIELD -> {
+                app.deployProcess(Models.withMessage(
+                        app.name(), Models.chainOf(Models.catchMessage("first"), Models.catchMessage("second"))));
+                app.start("1");
+                receive(
+                        ", 'correlation': {'messageNames': {'paid': '%s'}, 'processDefinitionKey': '%s', 'variable': 'auftragId'}"
+                                .formatted(Models.MESSAGE, app.name()),
+                        "paid",
+                        "{'auftragId': '1', 'text': 'first'}",
+                        "{'auftragId': '1'}");
+            }
+            case ERASES_VARIABLE -> {
+                String loser = Models.catchEvent("loser", "other")
+                        .replace("</ext", "<flowable:eventOutParameter source='id' target='auftragId'/></ext");
+                app.deployProcess(Models.definitions(
+                        app.name(),
+                        Models.chainOf("<eventBasedGateway id=\"either\"/>", WAIT)
+                                + loser
+                                + Models.flow("either", "loser")));
+                app.start("1");
+                receive("", "paid", "{'auftragId': '1'}");
+            }
             case MISSING_CORRELATION -> {
                 app.order(WAIT.replaceFirst("<flowable:eventCorrelationParameter [^>]*>", ""));
                 receive("", "paid", "{'auftragId': '1'}");
