@@ -80,12 +80,16 @@
         <foreach collection="rows" item="r" open="(" separator="," close=")">#{r.messageId}</foreach>
     </update>
 
+    <!-- A suspected resend that gets its deduplication key first is the one to deliver: the other becomes its duplicate. -->
     <update id="rekey">
         update ${prefix}FLW_PUBSUB_INBOX
         set RECHECK_ = nullif(RECHECK_, 'KEYS'), TENANT_ID_ = #{message.tenantId}, EVENT_KEY_ = #{message.eventKey,jdbcType=VARCHAR},
             CORRELATION_KEY_ = #{message.correlationKey,jdbcType=VARCHAR}, ORDER_KEY_ = #{message.orderKey},
             ENTERED_KEY_ = case when ENTERED_KEY_ is not null then #{message.correlationKey,jdbcType=VARCHAR} end
-            <if test="message.dedupKey() != null">, DEDUP_KEY_ = #{message.dedupKey}, BODY_HASH_ = #{message.bodyHash}</if>
+            <if test="message.dedupKey() != null">
+                , COPY_OF_ = case when DEDUP_KEY_ is not null then COPY_OF_ end,
+                DEDUP_KEY_ = #{message.dedupKey}, BODY_HASH_ = #{message.bodyHash}
+            </if>
         where ID_ = #{id}
     </update>
 
