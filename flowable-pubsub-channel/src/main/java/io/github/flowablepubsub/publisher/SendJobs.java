@@ -30,6 +30,7 @@ public final class SendJobs {
         List<JobProcessor> processors = new ArrayList<>(Objects.requireNonNullElse(jobs.getJobProcessors(), List.of()));
         processors.add(new EventIds(jobs));
         jobs.setJobProcessors(processors);
+        MigratedRequests.addTo(engine);
 
         SendJobLocks locks = new SendJobLocks(engine);
         engine.addEngineLifecycleListener(locks);

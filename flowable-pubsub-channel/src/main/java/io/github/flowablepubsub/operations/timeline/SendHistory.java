@@ -10,8 +10,10 @@ import io.github.flowablepubsub.store.OutboxIds;
 import io.github.flowablepubsub.store.ProgressMapper;
 import io.github.flowablepubsub.store.ProgressMapper.ActivityTable;
 import io.github.flowablepubsub.store.SendReceipt;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.flowable.bpmn.model.SendEventServiceTask;
 
 /**
@@ -33,10 +35,20 @@ final class SendHistory {
     }
 
     List<Timeline.Entry> of(String instance, boolean running) {
+        Set<String> receipts = new HashSet<>();
         ActivityTable table = running ? ActivityTable.ACT_RU_ACTINST : ActivityTable.ACT_HI_ACTINST;
         return Lists.reverse(mapper.sendRuns(table, instance, TimelineSearch.MAX_ENTRIES)).stream()
+                .filter(run -> !isTakenOver(run, receipts))
                 .flatMap(run -> entry(instance, run).stream())
                 .toList();
+    }
+
+    /** A task that a migration has restarted keeps its receipt. Parallel sends can have equal ones, but no older ones. */
+    private static boolean isTakenOver(ProgressMapper.SendRun run, Set<String> earlier) {
+        return SendReceipt.parse(run.assignee())
+                .filter(receipt -> !earlier.add(run.activity() + " " + run.assignee())
+                        && receipt.at().isBefore(run.started()))
+                .isPresent();
     }
 
     private Optional<Timeline.Entry> entry(String instance, ProgressMapper.SendRun run) {
