@@ -360,6 +360,7 @@ abstract class TimelineContract {
                 Models.userTask("done")));
         String instance = lab.startOrder("kinds", "k-1");
         soon().until(() -> lab.tasks(instance) == 1);
+        soon().until(() -> inbox.search(instance).unsent().isEmpty());
         assertThat(entries(instance, Timeline.Sent.class))
                 .extracting(sent -> sent.activity() + " " + sent.channel())
                 .containsExactly("inTransaction out,copy", "byExpression copy", "several out", "several out");
