@@ -109,7 +109,7 @@ class IncidentTest extends ConsoleFixture {
                 .deploy()
                 .getId();
         try {
-            soon().until(() -> !inbox.modelFindings().isEmpty());
+            soon().until(() -> inbox.modelFindings().toString().contains("copy.bpmn20.xml"));
             show("/overview", "Model error");
             press("Model error");
 
@@ -117,7 +117,7 @@ class IncidentTest extends ConsoleFixture {
                     .contains("WAIT_TAKES_MESSAGES in copy.bpmn20.xml, at damageAssessed");
         } finally {
             models.deleteDeployment(deployment);
-            soon().until(() -> inbox.modelFindings().isEmpty());
+            soon().until(() -> !inbox.modelFindings().toString().contains("copy.bpmn20.xml"));
         }
     }
 
