@@ -271,7 +271,7 @@ public final class DirectDelivery {
         }
         NewMessage message = found.fresh().get(0);
         if (message.state() == MessageState.DISCARDED) {
-            store.insert(session, found.fresh());
+            store.insert(session, received.channel(), found);
             // The commit flushes what the application's hooks changed during the insert, so a failure counts as the
             // application's.
             attempt.enterApplicationCode();
@@ -280,7 +280,7 @@ public final class DirectDelivery {
             throw new RejectedException(new Rejected(
                     message.reason(), ErrorText.parse(message.reason().name(), message.error())));
         }
-        store.insert(session, found.fresh());
+        store.insert(session, received.channel(), found);
         LaneOrder order = new LaneOrder(session, message.lane(), channel);
         InboxRow row = order.candidate();
         if (row == null) {

@@ -11,8 +11,11 @@ import io.github.flowablepubsub.reading.JsonValues;
 import io.github.flowablepubsub.store.InboxMapper.Holder;
 import io.github.flowablepubsub.store.MessageStore.Deduplicated;
 import io.github.flowablepubsub.store.MessageStore.KeyPolicy;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  *       dropped. The discard may have been a mistake, and the holder's body may be gone.
  *   <li>If an operator's edit has changed a row's key, the row gives up the old key when another message needs it. The
  *       row then takes an <em>original key</em>, which blocks copies of the unedited content.
+ *   <li>A {@link LateRepeat} takes a <em>late key</em>, which blocks its publisher's retries for ten minutes.
  * </ul>
  */
 @Internal
@@ -52,6 +56,12 @@ public final class DeduplicationKeys {
 
     /** The stored rows and the earlier messages of this batch, by the deduplication keys that they hold. */
     private final Map<String, Holder> holders = new HashMap<>();
+
+    /** The publish times of the holders, by message id. Read only once a message may be a late repeat. */
+    private final Map<String, OffsetDateTime> publishTimes = new HashMap<>();
+
+    /** The derived keys that were looked up for late repeats. */
+    private final Set<String> loadedLateKeys = new HashSet<>();
 
     /**
      * Creates the deduplication for one batch of messages.
@@ -72,10 +82,12 @@ public final class DeduplicationKeys {
      *     content is returned with a derived key and the reason {@code DUPLICATE_CONFLICT}
      */
     Deduplicated take(List<NewMessage> messages, List<String> duplicateIds) {
-        return take(messages, duplicateIds, /* parkResends= */ true);
+        return take(messages, duplicateIds, /* parkResends= */ true, /* stored= */ false);
     }
 
-    private Deduplicated take(List<NewMessage> messages, List<String> duplicateIds, boolean parkResends) {
+    private Deduplicated take(
+            List<NewMessage> messages, List<String> duplicateIds, boolean parkResends, boolean stored) {
+        List<LateRepeat> lateRepeats = new ArrayList<>();
         loadHolders(messages);
         List<String> ignoredConflicts = new ArrayList<>();
         List<NewMessage> fresh = new ArrayList<>();
@@ -99,6 +111,18 @@ public final class DeduplicationKeys {
                 own = parked(message, resendKey(repeated, message.eventKey()), resend(first));
                 first = holders.get(own.dedupKey());
             }
+            if (first != null && ignored == null && isLateRepeat(message, first)) {
+                Holder repeated = first;
+                String lateKey = LateRepeat.key(message);
+                first = lateHolder(message);
+                // A suspicion needs an original that counts, and an operator's retry is not checked for one.
+                if (stored || repeated.abandoned() || own.reason() == Reason.DUPLICATE_CONFLICT) {
+                    own = parked(message, lateKey, LateRepeat.error(repeated));
+                } else if (first == null) {
+                    own = NewMessages.with(message, message.messageId(), lateKey, message.reason(), message.error());
+                    lateRepeats.add(new LateRepeat(lateKey, repeated));
+                }
+            }
             String key = own.dedupKey();
             if (first != null) {
                 Optional.ofNullable(ignored).ifPresent(ignoredConflicts::add);
@@ -119,13 +143,53 @@ public final class DeduplicationKeys {
                                     /* free= */ false,
                                     /* abandoned= */ false));
                     taken.put(key, own);
+                    publishTimes.put(own.messageId(), own.publishedAt());
                 }
             }
         }
         if (!taken.isEmpty()) {
             session.inbox().takeKeys(taken.values());
         }
-        return new Deduplicated(fresh, duplicateIds, ignoredConflicts);
+        return new Deduplicated(fresh, duplicateIds, ignoredConflicts, lateRepeats);
+    }
+
+    /** An entry is made for one event, so its id proves a duplicate at any time. */
+    private boolean isLateRepeat(NewMessage message, Holder first) {
+        return !first.messageId().startsWith(InboxMessage.ENTERED)
+                && !message.messageId().startsWith(InboxMessage.ENTERED)
+                && policy.mayReuseId().test(message)
+                && !mayBeRetryOf(message, first);
+    }
+
+    private boolean mayBeRetryOf(NewMessage message, Holder other) {
+        if (!publishTimes.containsKey(other.messageId())) {
+            Set<String> ids = new TreeSet<>();
+            holders.values().stream()
+                    .map(Holder::messageId)
+                    .filter(id -> !publishTimes.containsKey(id))
+                    .forEach(ids::add);
+            for (ChannelId channel : channels) {
+                session.inbox()
+                        .known(channel, ids)
+                        .forEach(row -> publishTimes.put(row.messageId(), row.publishedAt()));
+            }
+        }
+        OffsetDateTime published = publishTimes.get(other.messageId());
+        return published == null || LateRepeat.isWithinRetries(message, published);
+    }
+
+    /** Returns the late repeat of which this one is a publisher's retry; null if there is none. */
+    private @Nullable Holder lateHolder(NewMessage message) {
+        List<String> keys = LateRepeat.nearbyKeys(message);
+        List<String> unknown = keys.stream().filter(loadedLateKeys::add).toList();
+        if (!unknown.isEmpty()) {
+            loadHolders(unknown, Map.of());
+        }
+        return keys.stream()
+                .flatMap(key -> Stream.ofNullable(holders.get(key)))
+                .filter(holder -> holder.dedupKey().equals(keys.get(0)) || mayBeRetryOf(message, holder))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Records that the key has identified the real message of an entry, which therefore stops no other. */
@@ -158,11 +222,12 @@ public final class DeduplicationKeys {
         if (message.dedupKey() == null) {
             return Deduplicated.of(message);
         }
-        Deduplicated result = take(List.of(message), new ArrayList<>(), parkResends);
+        Deduplicated result = take(List.of(message), new ArrayList<>(), parkResends, /* stored= */ true);
         if (!result.duplicateIds().contains(message.messageId())) {
             return result;
         }
-        String own = Stream.concat(Stream.of(conflictKey(message)), resendKeys(message).stream())
+        String own = Stream.concat(
+                        Stream.of(conflictKey(message), LateRepeat.key(message)), resendKeys(message).stream())
                 .filter(key -> holders.containsKey(key) && isOwn(holders.get(key), message))
                 .findFirst()
                 .orElse(message.dedupKey());
@@ -252,6 +317,10 @@ public final class DeduplicationKeys {
                 }
             }
         }
+        loadHolders(keys, wanted);
+    }
+
+    private void loadHolders(Collection<String> keys, Map<String, NewMessage> wanted) {
         long window = TimeUnit.MICROSECONDS.convert(policy.window());
         ChannelId storing = channels.get(channels.size() - 1);
         List<Holder> free = new ArrayList<>();

@@ -78,11 +78,16 @@ public final class MessageStore {
      * @param duplicateIds for each duplicate, the message id of the stored copy. That is either the duplicate's own id,
      *     or the id of another message with the same deduplication key
      * @param ignoredConflicts describes the duplicates whose content differs from the stored message
+     * @param lateRepeats the new messages that are stored as suspected copies, although their key is taken
      */
-    public record Deduplicated(List<NewMessage> fresh, List<String> duplicateIds, List<String> ignoredConflicts) {
+    public record Deduplicated(
+            List<NewMessage> fresh,
+            List<String> duplicateIds,
+            List<String> ignoredConflicts,
+            List<LateRepeat> lateRepeats) {
 
         static Deduplicated of(NewMessage fresh) {
-            return new Deduplicated(List.of(fresh), List.of(), List.of());
+            return new Deduplicated(List.of(fresh), List.of(), List.of(), List.of());
         }
 
         /**
@@ -109,8 +114,20 @@ public final class MessageStore {
      * @param ignoreConflicts whether a message with a known key but different content is dropped as a duplicate instead
      *     of parked
      * @param isBroadcast whether a message's event has {@code cardinality: all}
+     * @param mayReuseId whether a message's key is an id that its publisher may give to separate events; see
+     *     {@link LateRepeat}
      */
-    public record KeyPolicy(Duration window, boolean ignoreConflicts, Predicate<NewMessage> isBroadcast) {}
+    public record KeyPolicy(
+            Duration window,
+            boolean ignoreConflicts,
+            Predicate<NewMessage> isBroadcast,
+            Predicate<NewMessage> mayReuseId) {
+
+        /** Creates a policy under which each key identifies an event. */
+        public KeyPolicy(Duration window, boolean ignoreConflicts, Predicate<NewMessage> isBroadcast) {
+            this(window, ignoreConflicts, isBroadcast, message -> false);
+        }
+    }
 
     /**
      * Stores the new messages of one channel and creates their lanes, in one transaction that is committed on return.
@@ -178,6 +195,7 @@ public final class MessageStore {
                     fresh.stream()
                             .map(each -> new KeyedMessage(each, Objects.requireNonNull(keys.get(each.content()))))
                             .toList());
+            LateRepeat.link(session, channel, result.lateRepeats());
         }
         Set<String> parked = ids(fresh.stream()
                 .filter(message -> message.state() == MessageState.PARKED)
@@ -191,8 +209,9 @@ public final class MessageStore {
     }
 
     /** Inserts rows that the running transaction also finishes, and calls the application's hooks. */
-    public void insert(InboxSession session, List<NewMessage> fresh) {
-        insertKeyed(session, withoutKeys(fresh));
+    public void insert(InboxSession session, ChannelId channel, Deduplicated found) {
+        insertKeyed(session, withoutKeys(found.fresh()));
+        LateRepeat.link(session, channel, found.lateRepeats());
     }
 
     private void insertKeyed(InboxSession session, List<KeyedMessage> fresh) {

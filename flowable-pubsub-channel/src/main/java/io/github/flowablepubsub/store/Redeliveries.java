@@ -98,7 +98,7 @@ final class Redeliveries {
                 original(message).ifPresentOrElse(duplicateIds::add, () -> fresh.add(withOwnId(message)));
             }
         }
-        return new MessageStore.Deduplicated(fresh, duplicateIds, new ArrayList<>());
+        return new MessageStore.Deduplicated(fresh, duplicateIds, new ArrayList<>(), List.of());
     }
 
     /** Returns the id of the message that the given message is a copy of. Searches the inbox and the current batch. */

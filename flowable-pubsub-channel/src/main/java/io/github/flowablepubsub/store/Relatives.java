@@ -152,7 +152,11 @@ public record Relatives(List<Relative> rows) {
     private Stream<Relative> twins() {
         Relative own = own();
         boolean leftover = own.recheck() == Recheck.NEW_COPIES || Reason.named(own.reason()) == Reason.LEFTOVER;
-        return of(Kind.TWIN).filter(row -> !leftover || row.id() > own.id() || row.recheck() != null);
+        // A late repeat has a key of its own, so only its link leads to the original.
+        Stream<Relative> original =
+                of(Kind.LINKED).filter(row -> row.id().equals(own.copyOf()) && own.dedupKey() != null);
+        return Stream.concat(of(Kind.TWIN), original)
+                .filter(row -> !leftover || row.id() > own.id() || row.recheck() != null);
     }
 
     /**

@@ -241,11 +241,12 @@ class DefaultDeduplicationTest {
         deploy("{}");
 
         for (int copy = 0; copy < 2; copy++) {
-            publish("30", Map.of());
-            publish("30", Map.of("flowable-event-id", " "));
-            publish("30", Map.of("ce-id", "1"));
-            publishBody(envelope("//bank", ""), Map.of());
-            publishBody(envelope("//bank", "1").replace("specversion", "version"), Map.of());
+            String amount = "3" + copy;
+            publish(amount, Map.of());
+            publish(amount, Map.of("flowable-event-id", " "));
+            publish(amount, Map.of("ce-id", "1"));
+            publishBody(envelope("//bank", ""), Models.newEvent());
+            publishBody(envelope("//bank", "1").replace("specversion", "version"), Models.newEvent());
         }
 
         assertThat(bookings()).hasSize(10);
@@ -257,9 +258,9 @@ class DefaultDeduplicationTest {
         deploy("{\"deduplication\": {\"key\": \"" + key + "\"}}");
 
         for (int copy = 0; copy < 2; copy++) {
-            publish("30", SENT);
-            publish("30", binary("//bank", "1"));
-            publishBody(envelope("//bank", "2"), Map.of());
+            publish("3" + copy, SENT);
+            publish("3" + copy, binary("//bank", "1"));
+            publishBody(envelope("//bank", "2"), Models.newEvent());
         }
 
         assertThat(bookings()).hasSize(6);

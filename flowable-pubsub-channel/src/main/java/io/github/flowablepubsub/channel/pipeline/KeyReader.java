@@ -4,6 +4,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelOptions;
 import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.channel.DeduplicationKey;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.ErrorText;
@@ -90,8 +91,11 @@ public final class KeyReader {
     public static MessageStore.KeyPolicy keyPolicy(RegisteredChannel channel) {
         var policy = channel.config().policy().deduplication();
         return new MessageStore.KeyPolicy(
-                policy.window(), policy.onConflict() == ChannelPolicy.OnConflict.IGNORE, message -> channel.config()
-                        .isBroadcast(message.eventKey()));
+                policy.window(),
+                policy.onConflict() == ChannelPolicy.OnConflict.IGNORE,
+                message -> channel.config().isBroadcast(message.eventKey()),
+                message -> channel.options().deduplication(message.eventKey()).type() == DeduplicationKey.Type.AUTO
+                        && !MessageKeys.hasIdOfSend(message.attributeMap()));
     }
 
     /**

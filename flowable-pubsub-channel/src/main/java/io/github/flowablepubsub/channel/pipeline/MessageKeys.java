@@ -143,6 +143,12 @@ public record MessageKeys(
         return sendId.isBlank() ? null : EVENT_ID + " " + sendId;
     }
 
+    /** Returns whether a message's event id is that of a send task, which may repeat its event days later. */
+    static boolean hasIdOfSend(Map<String, String> attributes) {
+        String sendId = attributes.getOrDefault(EVENT_ID, "");
+        return !sendId.isBlank() && attributes.getOrDefault("ce-id", sendId).equals(sendId);
+    }
+
     /** Returns null if any of the key's fields has no value, because the others may be equal in separate events. */
     private static @Nullable String fieldValues(EventInstance event, DeduplicationKey by) {
         Map<String, String> values = new TreeMap<>();
