@@ -132,6 +132,7 @@ final class PathStatements {
         calls.put("restartBackoff", () -> inbox.restartBackoff(row.lane(), 0));
         calls.put("backoffRestart", () -> inbox.backoffRestart(row.lane()));
         calls.put("delivered", () -> inbox.delivered(row));
+        calls.put("setFields", () -> sql.getMapper(LeftoverMapper.class).setFields("instance"));
         calls.put("expired", () -> inbox.expired(row));
         calls.put("neighbours", () -> sql.getMapper(LeftoverMapper.class)
                 .neighbours(row.id(), String.valueOf(row.correlationKey()), List.of("instance", "root")));
