@@ -205,6 +205,9 @@ final class ClaimedMessage {
             return null; // the row stays open, and keeps its place
         }
         Suspicion suspicion = SuspectedCopies.judge(session, row, channel.config());
+        if (reason != Reason.DUPLICATE_CONFLICT) {
+            suspicion = suspicion.unlessSeries();
+        }
         suspicion.record(session);
         return suspicion.original();
     }

@@ -52,6 +52,8 @@ public record Relative(
         LINKED,
         /** It has the same channel, body, attributes and ordering key, and was published within ten minutes. */
         EQUAL,
+        /** It is equal, and was published ten to twenty minutes earlier. */
+        SERIES,
         /** An operator has entered it with the message's event and key, and its real message has not come. */
         ENTRY,
         /**
@@ -59,7 +61,7 @@ public record Relative(
          * deduplication tells apart is no twin.
          */
         TWIN,
-        /** It has the message's event and key, on any channel. */
+        /** It has the message's event and key, on any channel. Of a busy key, only the newest rows are read. */
         SAME_KEY
     }
 

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public record Relatives(List<Relative> rows) {
 
+    /** How many equal rows are read. Google's client makes far fewer attempts. */
+    private static final int MAX_EQUAL = 50;
+
     private static final Comparator<Relative> DELIVERED_FIRST = Comparator.<Relative>comparingInt(
                     row -> switch (row.state()) {
                         case DONE -> 0;
@@ -88,6 +91,11 @@ public record Relatives(List<Relative> rows) {
                 .or(() -> unlessDiscarded(own.copyOf()));
     }
 
+    /** Returns whether equal messages have come for longer, or more often, than a publisher's client retries. */
+    boolean isSeries() {
+        return of(Kind.SERIES).findAny().isPresent() || equalRows().count() >= MAX_EQUAL;
+    }
+
     /** Returns the equal rows of other lanes, whose delivery may have begun before the message's row was committed. */
     public List<Relative> openInOtherLanes() {
         Relative own = own();
@@ -113,7 +121,7 @@ public record Relatives(List<Relative> rows) {
             return unlessDiscarded(own.enteredAs());
         }
         return of(Kind.ENTRY)
-                .filter(row -> row.id() < own.id() && sharesTenant(row, own))
+                .filter(row -> row.id() < own.id() && shareTenant(row.tenantId(), own.tenantId()))
                 .filter(row -> row.state() == MessageState.DONE
                         || (row.state() != MessageState.DISCARDED
                                 && !row.messageId().startsWith(InboxMessage.ENTERED + EnteredMessages.FOR_WAIT)))
@@ -121,10 +129,9 @@ public record Relatives(List<Relative> rows) {
                 .min(Comparator.naturalOrder());
     }
 
-    private static boolean sharesTenant(Relative one, Relative other) {
-        return one.tenantId().isEmpty()
-                || other.tenantId().isEmpty()
-                || one.tenantId().equals(other.tenantId());
+    /** A message without a tenant may be meant for any. */
+    public static boolean shareTenant(String one, String other) {
+        return one.isEmpty() || other.isEmpty() || one.equals(other);
     }
 
     private Optional<Long> unlessDiscarded(@Nullable Long linked) {

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public record Suspicion(@Nullable Long original, @Nullable Long entry, @Nullable Relatives relatives) {
 
-    /** The way out for a publisher whose equal messages are separate events. */
+    /** The way out for a publisher whose equal messages are separate events. The channel's other events may need their key. */
     public static final String OPT_OUT =
-            "If equal messages are always separate events, set policy.deduplication.key to none";
+            "If an event's equal messages are never resends, set policy.deduplication.key to none for that event";
 
     /**
      * Judges a row.
@@ -38,6 +38,14 @@ public record Suspicion(@Nullable Long original, @Nullable Long entry, @Nullable
         // A resend must not use up an entry, whose real message is still to come.
         boolean mayAnswerEntry = original == null || relatives.own().enteredAs() != null;
         return new Suspicion(original, mayAnswerEntry ? relatives.entry().orElse(null) : null, relatives);
+    }
+
+    /**
+     * Returns the suspicion of a message that triggers nothing. One of a series, such as a heartbeat, waits like any other
+     * message, or all of them would be discarded without an alert.
+     */
+    public Suspicion unlessSeries() {
+        return relatives != null && relatives.isSeries() ? new Suspicion(null, entry, relatives) : this;
     }
 
     /** Returns the error with which the message is parked; null if it may trigger its receivers. */

@@ -19,12 +19,29 @@
         and (#{tenant} = '' or TENANT_ID_ in ('', #{tenant}))
     </sql>
 
-    <!-- The oldest suffice: each later one is a resend of one of them. A discarded row may have repeated an entry. -->
+    <sql id="published"><include refid="own"><property name="of" value="PUBLISHED_AT_"/></include></sql>
+
+    <!-- coalesce() keeps H2 from reading the rows without a hash. -->
+    <sql id="sameHash">
+        <include refid="columns"/> from <include refid="pubsub.byResendHash"><property name="row" value="c"/></include>
+        where RESEND_HASH_ = <include refid="own"><property name="of" value="coalesce(RESEND_HASH_, '-')"/></include>
+    </sql>
+
+    <sql id="series">
+        select 'SERIES' KIND_, <include refid="sameHash"/>
+            and PUBLISHED_AT_ >= <include refid="published"/> - <include refid="window"/> - <include refid="window"/>
+            and PUBLISHED_AT_ &lt; <include refid="published"/> - <include refid="window"/>
+        order by RESEND_HASH_, PUBLISHED_AT_ limit 1
+    </sql>
+
+    <!--
+        The oldest suffice: each later one is a resend of one of them. A discarded row may have repeated an entry. 50 is
+        Relatives.MAX_EQUAL.
+    -->
     <sql id="equal">
-        select 'EQUAL' KIND_, <include refid="columns"/> from <include refid="pubsub.byResendHash"><property name="row" value="c"/></include>
-        where RESEND_HASH_ = <include refid="own"><property name="of" value="RESEND_HASH_"/></include>
-            and PUBLISHED_AT_ >= <include refid="own"><property name="of" value="PUBLISHED_AT_"/></include> - <include refid="window"/>
-            and PUBLISHED_AT_ &lt;= <include refid="own"><property name="of" value="PUBLISHED_AT_"/></include> + <include refid="window"/>
+        select 'EQUAL' KIND_, <include refid="sameHash"/>
+            and PUBLISHED_AT_ >= <include refid="published"/> - <include refid="window"/>
+            and PUBLISHED_AT_ &lt;= <include refid="published"/> + <include refid="window"/>
             and ID_ + 0 &lt;&gt; #{id} and (concat(STATE_, '') &lt;&gt; 'DISCARDED' or ENTERED_AS_ is not null)
         order by RESEND_HASH_, PUBLISHED_AT_ limit 50
     </sql>
@@ -53,6 +70,16 @@
         limit 100
     </sql>
 
+    <!-- A key can have millions of rows. Of those that Relatives treats alike, the newest answer its questions. -->
+    <sql id="sameKey">
+        select 'SAME_KEY', <include refid="columns"/> from (
+            select row_number() over (
+                    partition by STATE_, REASON_, RECHECK_, EVENT_KEY_, CHANNEL_KEY_, case when DEDUP_KEY_ is null then 0 else 1 end
+                    order by ID_ desc) NEWEST_,
+                <include refid="rows"/> where CORRELATION_KEY_ = #{key} and <include refid="ofEvents"/>) key_
+        where NEWEST_ &lt;= 1000
+    </sql>
+
     <!-- The hashes leave out the header fields, which only a row with a deduplication key has hashed. -->
     <select id="related" resultType="io.github.flowablepubsub.store.Relative" flushCache="true">
         <include refid="pubsub.select"/> KIND_, ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, MESSAGE_ID_, EVENT_KEY_,
@@ -69,16 +96,17 @@
                 union all select 'LINKED', <include refid="rows"/>
                 where ID_ = <include refid="own"><property name="of" value="ENTERED_AS_"/></include>
                 union all select * from (<include refid="equal"/>) equal_
+                union all select * from (<include refid="series"/>) series_
             </if>
             <if test="events.size() > 0">
                 <if test="key != null and id != 0">
                     union all select 'ENTRY', <include refid="columns"/>
                     from <include refid="pubsub.byEnteredKey"><property name="row" value="c"/></include> where ENTERED_KEY_ = #{key}
-                        and EVENT_KEY_ in <foreach collection="events" item="v" open="(" separator="," close=")">#{v,jdbcType=VARCHAR}</foreach>
+                        and <include refid="ofEvents"/>
                 </if>
                 <if test="reach.name() != 'LOOKALIKES' and id != 0">union all select * from (<include refid="twins"/>) twins_</if>
                 <if test="reach.name() == 'KEY' and key != null">
-                    union all select 'SAME_KEY', <include refid="rows"/> where CORRELATION_KEY_ = #{key} and <include refid="ofEvents"/>
+                    union all <include refid="sameKey"/>
                 </if>
             </if>) k
     </select>

@@ -165,13 +165,16 @@ abstract class SuspectedCopyContract {
     }
 
     @Test
-    void aMessageThatLacksTheChannelsKeyIsProtectedToo() {
+    void aMessageThatLacksTheChannelsKeyIsProtectedToo_untilItsEventOptsOut() {
         Order order = new Order(Receiver.LOOP, BY_REFERENCE).start();
 
         order.pay(30, "DONE");
-        order.pay(30, "PARKED");
-
+        assertThat(order.pay(30, "PARKED").error()).contains("none for that event");
         assertThat(order.booked).containsExactly(30);
+
+        order.deployChannel(
+                order.name, BY_REFERENCE + ", 'events': {'" + order.name + "': {'deduplication': {'key': 'none'}}}");
+        order.pay(30, "DONE");
     }
 
     @Test
@@ -272,6 +275,39 @@ abstract class SuspectedCopyContract {
         Lab.eventually("its attempt", () -> "NO_MATCH".equals(message(resend).reason()));
 
         expire(resend, "DISCARDED");
+    }
+
+    /** Each beat equals the one before, but no client retries for that long. */
+    @Test
+    void aHeartbeatThatNobodyTakesAnyMoreRaisesTheAlert_andIsNotDiscarded() {
+        Order order = new Order(Receiver.LOOK_UP, "");
+        Row first = order.pay(30, "DONE");
+        order.refused.add(30);
+        change(first, "PUBLISHED_AT_ = PUBLISHED_AT_ - interval '6' minute");
+        Row second = order.pay(30, "WAITING");
+        change(first, "PUBLISHED_AT_ = PUBLISHED_AT_ - interval '6' minute");
+        change(second, "PUBLISHED_AT_ = PUBLISHED_AT_ - interval '6' minute");
+
+        Row third = order.pay(30, "WAITING");
+
+        assertThat(inbox.diagnose(second.id()).orElseThrow().cause()).contains("resend");
+        assertThat(inbox.diagnose(third.id()).orElseThrow().cause()).doesNotContain("resend");
+        lab.inbox.age(third.messageId(), Duration.ofDays(2));
+        Lab.eventually("its alert", () -> message(third).alarmedAt() != null);
+        expire(third, "PARKED");
+    }
+
+    /** Each attempt in the lane reads the resends that wait there, but none of the messages that are held back. */
+    @Test
+    void moreEqualMessagesThanAClientRetriesAreHeldBack() {
+        Order order = new Order(Receiver.SINGLE_WAIT, "").start();
+        order.pay(30, "DONE");
+        for (int i = 0; i < 60; i++) {
+            order.publish(order.name, 30, Map.of());
+        }
+        lab.server.awaitEmpty(order.name, Duration.ofMinutes(1));
+
+        assertThat(order.pay(30, "WAITING").reason()).isEqualTo("HELD_BACK");
     }
 
     /** This look-up knows what it has booked, so the resend never finds a receiver. */
@@ -468,7 +504,9 @@ abstract class SuspectedCopyContract {
         Row notResent = lab.inbox.messageInState(lab.publish(other.name, wrong), state);
         Row corrected = resent.pay(30, "DONE");
 
-        inbox.editAndRetry(message(original).seen(), resent.body(30), Map.of(), "erika", "wrong key");
+        // An operator does not type the publisher's bytes.
+        byte[] typed = (" " + Models.completion(resent.name, 30)).getBytes(UTF_8);
+        inbox.editAndRetry(message(original).seen(), typed, Map.of(), "erika", "wrong key");
         inbox.editAndRetry(message(notResent).seen(), other.body(30), Map.of(), "erika", "wrong key");
 
         assertThat(message(original).state()).isEqualTo(MessageState.PARKED);
