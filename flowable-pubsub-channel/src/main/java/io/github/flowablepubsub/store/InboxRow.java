@@ -79,13 +79,16 @@ public record InboxRow(
      */
     static final int REOPENED = 0;
 
-    /** The order key of the lane through which retried messages without an order key pass. */
+    /**
+     * The order key of the lane through which retried messages without an order key pass. No other lane has it, because
+     * keys are stripped of whitespace. Stored format: never change.
+     */
     public static final String UNREAD_LANE = " unread";
 
     /** Whether other rows can cast {@link Suspicion} on a row. */
     public enum Lookalikes {
         NONE,
-        /** An equal message was published within ten minutes. */
+        /** An equal message was published at most ten minutes before the row, or after it. */
         EQUAL,
         /** An entered message has the row's correlation key, or a suspicion is recorded on the row. */
         LINKED

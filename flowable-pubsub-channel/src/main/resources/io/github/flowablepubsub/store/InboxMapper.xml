@@ -250,7 +250,8 @@
         Reads an InboxRow. It is a separate statement after the lane's lock, so that it sees what the previous holder
         committed. The subqueries use "order by ... limit 1", because for "exists" PostgreSQL's generic plan scans the
         table when one lane has most of the rows. 262144 is InboxRow.SMALL_BODY. NEXT_ATTEMPT_ is read as "asSeen"
-        compares it, so that a value which the update would refuse fails before any process step runs.
+        compares it, so that a value which the update would refuse fails before any process step runs. Only the
+        newest equal row is read, because MySQL takes no range from the outer row. H2 would search an index for a null.
     -->
     <sql id="rowOfLane">
         <include refid="pubsub.select"/> r.ID_, r.CHANNEL_KEY_, r.CHANNEL_TENANT_ID_, r.ORDER_KEY_, r.MESSAGE_ID_, r.EVENT_KEY_,
@@ -292,14 +293,14 @@
             <include refid="bodyBytes"/>, r.DEDUP_KEY_, case when r.LAST_ERROR_ is null then 0 else 1 end HAS_ERROR_,
             <include refid="recheck"/> RECHECK_, r.MATCH_KEY_,
             case when r.COPY_OF_ is not null or r.ENTERED_AS_ is not null then 'LINKED'
-            when (select e.ID_ from <include refid="pubsub.byEnteredKey"><property name="row" value="e"/></include>
+            when r.CORRELATION_KEY_ is not null and (select e.ID_ from <include refid="pubsub.byEnteredKey"><property name="row" value="e"/></include>
                 where e.ENTERED_KEY_ = r.CORRELATION_KEY_ and e.ID_ + 0 &lt; r.ID_ and concat(e.STATE_, '') &lt;&gt; 'DISCARDED'
                 order by e.ENTERED_KEY_ limit 1) is not null then 'LINKED'
-            when (select c.ID_ from <include refid="pubsub.byResendHash"><property name="row" value="c"/></include>
+            when r.RESEND_HASH_ is not null and (select c.PUBLISHED_AT_ from <include refid="pubsub.byResendHash"><property name="row" value="c"/></include>
                 where c.RESEND_HASH_ = r.RESEND_HASH_ and c.ID_ + 0 &lt;&gt; r.ID_
-                and c.PUBLISHED_AT_ >= r.PUBLISHED_AT_ - <include refid="io.github.flowablepubsub.store.CopyMapper.window"/>
-                and c.PUBLISHED_AT_ &lt;= r.PUBLISHED_AT_ + <include refid="io.github.flowablepubsub.store.CopyMapper.window"/>
-                order by c.RESEND_HASH_ desc, c.PUBLISHED_AT_ desc limit 1) is null then 'NONE' else 'EQUAL' end LOOKALIKES_
+                order by c.RESEND_HASH_ desc, c.PUBLISHED_AT_ desc limit 1)
+                >= r.PUBLISHED_AT_ - <include refid="io.github.flowablepubsub.store.CopyMapper.window"/>
+                then 'EQUAL' else 'NONE' end LOOKALIKES_
     </sql>
 
     <!-- Returns no row for a paused channel, so a pause takes effect on every node as soon as it commits. -->

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,7 +40,7 @@ abstract class PlanContract {
 
     private static final String COLUMNS = "CHANNEL_TENANT_ID_, TENANT_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_,"
             + " STATE_, REASON_, ATTEMPTS_, NEXT_ATTEMPT_, EXPIRES_AT_, FINISHED_AT_, PAYLOAD_, ATTRIBUTES_,"
-            + " PUBLISHED_AT_, RECEIVED_AT_, CHANNEL_KEY_, MATCH_KEY_";
+            + " PUBLISHED_AT_, RECEIVED_AT_, CHANNEL_KEY_, MATCH_KEY_, RESEND_HASH_";
 
     private final TestDatabase kind;
     private final ChannelId channel = new ChannelId("fill", "");
@@ -75,6 +76,11 @@ abstract class PlanContract {
         sql("update FLW_PUBSUB_INBOX set ORDER_KEY_ = 'stuck' where MESSAGE_ID_ like 'parked%'");
         fixture().stored(channel, "free", "free", "e");
         sql("update FLW_PUBSUB_INBOX set MATCH_KEY_ = 'hash/e'");
+        sql("update FLW_PUBSUB_INBOX set RESEND_HASH_ = null where MESSAGE_ID_ like 'due%'");
+        sql("update FLW_PUBSUB_INBOX set CORRELATION_KEY_ = null where MESSAGE_ID_ = 'due1'");
+        sql("update FLW_PUBSUB_INBOX set RESEND_HASH_ = 'equal', PUBLISHED_AT_ = case when MESSAGE_ID_ like 'done1%'"
+                + " then PUBLISHED_AT_ + interval '1' day else PUBLISHED_AT_ - interval '1' day end"
+                + " where MESSAGE_ID_ like 'done%'");
         sql("insert into ACT_RU_EXECUTION (ID_, ROOT_PROC_INST_ID_) values ('root', 'root')");
         sql("insert into ACT_RU_EVENT_SUBSCR (ID_, EXECUTION_ID_, EVENT_TYPE_, CONFIGURATION_, CREATED_)"
                 + " values ('wait', 'root', 'e', 'hash', CURRENT_TIMESTAMP)");
@@ -136,6 +142,7 @@ abstract class PlanContract {
         measureLooks(costs, cost);
         measureState(costs, cost);
         measureTimerHold(costs, cost);
+        measureCopies(costs, cost);
         costs.put(
                 "subscriptions of a key",
                 cost.of(EngineMapper.class, "twins", Map.of("eventKey", "e", "configuration", "c1", "limit", 20)));
@@ -170,6 +177,37 @@ abstract class PlanContract {
                         InboxMapper.class,
                         "waitingFor",
                         Map.of("eventKey", "e", "configuration", "c1", "after", 0L, "limit", PAGE)));
+    }
+
+    /** The delivered rows are equal, as a scheduler's are, and were published a day before or after the others. */
+    private void measureCopies(Map<String, Long> costs, StatementCost cost) {
+        costs.put("head without key or hash", cost.of(InboxMapper.class, "oldestOpen", new Lane(channel, "due1")));
+        long id = fixture().inbox.rows("MESSAGE_ID_ = 'due0'").get(0).id();
+        sql("update FLW_PUBSUB_INBOX set RESEND_HASH_ = 'equal' where ID_ = " + id);
+        costs.put("head with a common body", cost.of(InboxMapper.class, "oldestOpen", new Lane(channel, "due0")));
+        Map<String, Object> search = new HashMap<>(Map.of("id", id, "key", "due0", "tenant", ""));
+        search.putAll(Map.of("events", List.of("e"), "reach", Relatives.Reach.LOOKALIKES));
+        costs.put("lookalikes of a common body", cost.of(CopyMapper.class, "related", search));
+        sql("update FLW_PUBSUB_INBOX set RESEND_HASH_ = null where ID_ = " + id);
+        costs.put("lookalikes without a hash", cost.of(CopyMapper.class, "related", search));
+    }
+
+    @Test
+    void lookingForAResendReadsNoHistory() {
+        assertGrowsByNoMoreThan(20, "head without key or hash");
+        assertGrowsByNoMoreThan(20, "head with a common body");
+        assertGrowsByNoMoreThan(20, "lookalikes of a common body");
+        assertGrowsByNoMoreThan(20, "lookalikes without a hash");
+    }
+
+    @Test
+    void onlyTheNewestMessagesOfABusyKeyAreLoaded() {
+        Relatives busy = fixture().call(session -> Relatives.ofKey(session, 0, Set.of("e"), "busy", ""));
+
+        assertThat(busy.rows()).hasSize(1000);
+        assertThat(List.of(busy.unfinished().orElseThrow().id().toString()))
+                .isEqualTo(
+                        fixture().database.strings("select max(ID_) from FLW_PUBSUB_INBOX where ORDER_KEY_ = 'busy'"));
     }
 
     private void measureTimerHold(Map<String, Long> costs, StatementCost cost) {
