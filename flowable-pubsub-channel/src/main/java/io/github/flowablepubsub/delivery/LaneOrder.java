@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message is held back behind an older waiting message of the same event. With {@code order: strict}, any older
  * waiting message holds it back. With {@code laterMessages: wait}, an older parked message does too, except a
- * leftover, which belongs to another instance. A
- * suspected resend holds back nothing.
+ * leftover, which belongs to another instance. A suspected resend holds back nothing.
  *
  * <p>New receivers and operators set rows to {@code OPEN} without the lock, but only the lock's holder makes a row wait
  * or parks it. Reading waiting and parked rows before open rows therefore misses no row.
@@ -173,8 +172,7 @@ public final class LaneOrder {
 
     /**
      * Returns the oldest waiting row of each event in the lane, and if that is a suspected resend, also the oldest other
-     * row. Costs one index lookup per event, however many rows are
-     * held back.
+     * row. The cost does not grow with the rows that are held back.
      */
     private List<Position> oldestWaitingOfEachEvent() {
         List<Position> rows = new ArrayList<>();

@@ -34,9 +34,6 @@ import java.util.function.Consumer;
 @Internal
 public final class UnreadLane {
 
-    /** No other lane has this key, because {@link Keys#indexed} strips whitespace. Stored format: never change. */
-    private static final String KEY = InboxRow.UNREAD_LANE;
-
     /** The rows that one statement has reopened, which share their due time. */
     private record Retry(ChannelId channel, OffsetDateTime dueAt) {}
 
@@ -51,20 +48,20 @@ public final class UnreadLane {
     }
 
     static boolean is(Lane lane) {
-        return lane.orderKey().equals(KEY);
+        return lane.orderKey().equals(InboxRow.UNREAD_LANE);
     }
 
     /** Moves a row that an operator has just reopened to this lane, if it lacks its order key. Returns the row's lane. */
     public static Lane enter(InboxSession session, InboxMessage row, RegisteredChannel channel) {
         boolean moved = isOwn(row.lane(), row.messageId())
-                && session.inbox().moveUnread(unread(channel), List.of(row.id()), KEY) == 1;
+                && session.inbox().moveUnread(unread(channel), List.of(row.id()), InboxRow.UNREAD_LANE) == 1;
         return moved ? of(channel) : row.lane();
     }
 
     /** Returns a row to its own lane, unless it has got an order key meanwhile. Requires the lock of the row's lane. */
     static Lane leave(InboxSession session, InboxRow row) {
         Lane own = new Lane(row.lane().channel(), Keys.ownLane(row.messageId()));
-        session.inbox().moveBack(row.id(), KEY, own.orderKey());
+        session.inbox().moveBack(row.id(), InboxRow.UNREAD_LANE, own.orderKey());
         return own;
     }
 
@@ -124,14 +121,14 @@ public final class UnreadLane {
             session.inbox().schedule(met.id());
             List<Long> ids = session.inbox().unread(unread(channel));
             for (List<Long> page : Lists.partition(ids, MessageStore.MAX_BATCH)) {
-                session.inbox().moveUnread(unread(channel), page, KEY);
+                session.inbox().moveUnread(unread(channel), page, InboxRow.UNREAD_LANE);
             }
             AfterCommit.run(() -> relay.accept(lane));
         }
     }
 
     private static Lane of(RegisteredChannel channel) {
-        return new Lane(channel.id(), KEY);
+        return new Lane(channel.id(), InboxRow.UNREAD_LANE);
     }
 
     private static boolean isOwn(Lane lane, String messageId) {

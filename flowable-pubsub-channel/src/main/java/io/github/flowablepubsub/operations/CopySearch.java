@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -87,8 +88,8 @@ final class CopySearch {
                 && session.actions().dedupKeys(parked.id()).current() == null;
     }
 
-    private static Set<String> equivalentEvents(@Nullable RegisteredChannel channel, String event) {
-        return channel == null ? Set.of(event) : channel.config().equivalentEvents(event);
+    static Set<String> equivalentEvents(@Nullable RegisteredChannel channel, @Nullable String event) {
+        return channel == null ? Collections.singleton(event) : channel.config().equivalentEvents(event);
     }
 
     static InboxSelection.Copies among(InboxSession session, ChannelRegistry channels, List<KeyedMatch> selected) {
