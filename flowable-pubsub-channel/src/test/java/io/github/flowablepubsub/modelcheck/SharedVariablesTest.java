@@ -90,6 +90,12 @@ class SharedVariablesTest extends SharedShop {
                                                 .replace("id='send'", "id='wait' flowable:triggerable='true'"),
                                 THEN_BOOK)),
                 named("a boundary event", boundary(THEN_BOOK)),
+                named(
+                        "a step's copy that is not local",
+                        boundary(booksCopy(viaStep("expression='${amount}' flowable:resultVariable='copy'")))),
+                named(
+                        "a listener's copy that is not local",
+                        boundary(booksCopy(viaListener("expression='${execution.setVariable(\"copy\", amount)}'")))),
                 named("a copy of another variable", boundary(viaListener(COPY.replace("amount", "orderId")))),
                 named("an event sub-process", eventSubProcess(THEN_BOOK)),
                 named("a data object of an event sub-process", eventSubProcess(DATA + THEN_BOOK)));
@@ -290,6 +296,10 @@ class SharedVariablesTest extends SharedShop {
         return "<sequenceFlow sourceRef='wait' targetRef='book'><extensionElements>"
                 + "<flowable:executionListener event='take' " + implementation + "/></extensionElements></sequenceFlow>"
                 + BOOK;
+    }
+
+    private static String booksCopy(String elements) {
+        return elements.replace(BOOK, BOOK.replace("amount", "copy"));
     }
 
     private static String viaStep(String implementation) {
