@@ -60,9 +60,7 @@ record EarlyMessages(Receivers receivers, Findings findings, WaitingModels model
         return (tenant.equals(nullToEmpty(start.getTenantId())) || tenant.equals(route.event.getTenantId()))
                 && wait.element().correlation().entrySet().stream().allMatch(parameter -> {
                     Object value = values.get(parameter.getKey());
-                    return value != null
-                            && (Expressions.isExpression(parameter.getValue())
-                                    || parameter.getValue().equals(value.toString()));
+                    return value != null && Expressions.mayBeEqual(parameter.getValue(), value.toString());
                 });
     }
 

@@ -144,6 +144,17 @@ class AuditStartTest {
     }
 
     @Test
+    void aMessageIsNotKeptForAWaitWhoseKeysBeginDifferently() {
+        deploy("prefix", "");
+        shop.node()
+                .deployProcess(Models.chain(
+                        "prefix", Models.catchEvent("wait", "prefix").replace("${auftragId}", "B2B-${auftragId}")));
+
+        shop.expect("DONE", pay("prefix", "A"));
+        shop.expect(BUFFERED, pay("prefix", "B2B-A"));
+    }
+
+    @Test
     void startMessagesDoNotEachListTheModels() {
         shop.event("many", "amount:integer");
         deployAudit("many", "many");
