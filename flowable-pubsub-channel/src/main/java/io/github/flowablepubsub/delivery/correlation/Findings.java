@@ -2,6 +2,8 @@ package io.github.flowablepubsub.delivery.correlation;
 
 import io.github.flowablepubsub.delivery.correlation.Ignored.Code;
 import io.github.flowablepubsub.support.Setting;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.flowable.eventsubscription.api.EventSubscription;
 
 /** Names the finding by which the application confirms a delivery that a {@linkplain TriggerChecks check} would stop. */
@@ -12,6 +14,12 @@ record Findings(Receivers receivers, Ignored ignored) {
     }
 
     String howToIgnore(Code code, EventSubscription to, String element) {
-        return "add " + code + ":" + receivers.definitionKey(to) + "/" + element + " to " + Setting.MODEL_CHECK_IGNORE;
+        return howToIgnore(code, to, Stream.of(element));
+    }
+
+    String howToIgnore(Code code, EventSubscription to, Stream<String> elements) {
+        String prefix = code + ":" + receivers.definitionKey(to) + "/";
+        return elements.map(prefix::concat)
+                .collect(Collectors.joining(",", "add ", " to " + Setting.MODEL_CHECK_IGNORE));
     }
 }

@@ -95,7 +95,8 @@ record MissingFields(Receivers receivers, Findings findings) {
                         + " the value of an earlier message: "
                         + receivers.details(to).describe()
                         + ". If the value is meant to last, "
-                        + findings.howToIgnore(Code.UNKNOWN_FIELD, to, element.idOf(fields.get(0)))));
+                        + findings.howToIgnore(
+                                Code.UNKNOWN_FIELD, to, fields.stream().map(element::idOf))));
     }
 
     /** Returns the hashes of the values that a delivery sets, for its row; null unless it is a plain BPMN message. */

@@ -86,7 +86,8 @@ record ModelMismatches(Receivers receivers, EventDefinitions definitions, Findin
                 ErrorText.of("Element " + element.id() + " of " + (Receivers.isCase(to) ? "case " : "process ")
                         + receivers.definitionKey(to) + " reads field " + String.join(", ", unknown) + ", which event "
                         + route.event.getEventKey() + " does not have. If its variable may be null, "
-                        + findings.howToIgnore(Code.UNKNOWN_FIELD, to, element.idOf(unknown.get(0)))));
+                        + findings.howToIgnore(
+                                Code.UNKNOWN_FIELD, to, unknown.stream().map(element::idOf))));
     }
 
     /** Returns whether a bean builds the events, whose optional fields then need no definition. */

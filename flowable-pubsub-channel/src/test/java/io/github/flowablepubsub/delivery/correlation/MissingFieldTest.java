@@ -82,6 +82,17 @@ class MissingFieldTest {
     }
 
     @Test
+    void oneReleaseIgnoresAllFieldsThatAMessageLacks() {
+        start("several", START + LOOP);
+        shop.expect("DONE", pay("several", ", 'amount': 30, 'note': 'first', 'lines': [1]"));
+        Row row = shop.expect(PARKED, pay("several", ", 'amount': 70"));
+
+        shop.ignoreAsAdvised(row);
+        shop.expect("DONE", shop.retry(row));
+        assertThat(shop.booked).containsExactly("A 30", "A 70");
+    }
+
+    @Test
     void aRefundDoesNotBookThePaymentsAmount() {
         start("refund", Models.chainOf(catchMessage("wait"), catches("back", "refundMessage"), BOOK));
         shop.expect("DONE", pay("refund", ", 'amount': 30"));

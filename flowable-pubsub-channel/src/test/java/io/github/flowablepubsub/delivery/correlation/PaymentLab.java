@@ -114,14 +114,15 @@ final class PaymentLab implements AutoCloseable {
         return row.messageId();
     }
 
-    /** Restarts the node with the entry for {@code model-check.ignore} that the row's error names. */
+    /** Restarts the node with the entries for {@code model-check.ignore} that the row's error names. */
     void ignoreAsAdvised(Row row) {
-        ignored.add(Pattern.compile("add (\\S+) to " + Pattern.quote(Setting.MODEL_CHECK_IGNORE.toString()))
+        String entries = Pattern.compile("add (\\S+) to " + Pattern.quote(Setting.MODEL_CHECK_IGNORE.toString()))
                 .matcher(row.error())
                 .results()
                 .findFirst()
                 .orElseThrow()
-                .group(1));
+                .group(1);
+        ignored.addAll(List.of(entries.split(",", -1)));
         node.close();
         node = lab.anotherNode();
     }
