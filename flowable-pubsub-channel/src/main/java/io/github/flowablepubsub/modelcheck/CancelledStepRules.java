@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +46,6 @@ final class CancelledStepRules {
     private record Visit(Origin model, String key, @Nullable String call, boolean isThreatened) {}
 
     private final Deployed deployed;
-    private final Map<String, List<Model>> processes;
     private final Map<Origin, List<Call>> calls = new HashMap<>();
     private final Map<Origin, Optional<Threat>> threatsOfCallers = new HashMap<>();
     private final Set<Visit> visited = new HashSet<>();
@@ -56,16 +54,14 @@ final class CancelledStepRules {
 
     CancelledStepRules(Deployed deployed) {
         this.deployed = deployed;
-        this.processes = deployed.models().stream()
-                .filter(model -> !model.isCase())
-                .collect(Collectors.groupingBy(model -> model.origin().key()));
     }
 
     Stream<Problem> check() {
         for (Model model : deployed.models()) {
             for (Step step : model.steps().byKey().values()) {
-                called(model, step).ifPresent(child -> calls.computeIfAbsent(child.origin(), any -> new ArrayList<>())
-                        .add(new Call(model, step)));
+                deployed.called(model, step)
+                        .ifPresent(child -> calls.computeIfAbsent(child.origin(), any -> new ArrayList<>())
+                                .add(new Call(model, step)));
             }
         }
         for (Model model : deployed.models()) {
@@ -104,12 +100,12 @@ final class CancelledStepRules {
             return;
         }
         Step step = stepOf(token);
-        Threat threat = step.interrupter() == null ? token.outer() : new Threat(token.model(), step.interrupter());
+        Threat threat = threatIn(token.model(), step).orElse(token.outer());
         if (step.isJob() && threat != null) {
             problems.putIfAbsent(List.of(token.model().origin(), step.element()), problem(token, step, threat));
         }
         if (step.called() != null) {
-            called(token.model(), step).ifPresent(child -> child.steps()
+            deployed.called(token.model(), step).ifPresent(child -> child.steps()
                     .starts()
                     .forEach(start -> enter(new Token(child, start, token.after(), token, threat))));
         } else if (!step.waits()) {
@@ -149,9 +145,7 @@ final class CancelledStepRules {
         Optional<Threat> threat = threatsOfCallers.putIfAbsent(model.origin(), Optional.empty());
         if (threat == null) {
             threat = calls.getOrDefault(model.origin(), List.of()).stream()
-                    .map(call -> call.step().interrupter() == null
-                            ? threatOfCallers(call.caller())
-                            : new Threat(call.caller(), call.step().interrupter()))
+                    .map(call -> threatIn(call.caller(), call.step()).orElseGet(() -> threatOfCallers(call.caller())))
                     .filter(Objects::nonNull)
                     .findFirst();
             threatsOfCallers.put(model.origin(), threat);
@@ -159,9 +153,8 @@ final class CancelledStepRules {
         return threat.orElse(null);
     }
 
-    private Optional<Model> called(Model caller, Step step) {
-        List<Model> named = step.called() == null ? List.of() : processes.getOrDefault(step.called(), List.of());
-        return deployed.visible(named, Model::origin, caller.tenantId()).findFirst();
+    private static Optional<Threat> threatIn(Model model, Step step) {
+        return step.interrupters().stream().findFirst().map(event -> new Threat(model, event));
     }
 
     private static Problem problem(Token token, Step step, Threat threat) {

@@ -10,11 +10,16 @@ import io.github.flowablepubsub.model.Receiver.Role;
 import io.github.flowablepubsub.modelcheck.ChannelFile.Inbound;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Code;
 import io.github.flowablepubsub.modelcheck.ModelFinding.Severity;
+import io.github.flowablepubsub.modelcheck.Step.Interrupter;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -29,6 +34,9 @@ final class CompetingReceiverRules {
 
     /** The channels by event and model. Each pair of models asks for them. */
     private final Map<List<Object>, List<Inbound>> sources = new HashMap<>();
+
+    /** The called processes that an event ends, by event and calling model. */
+    private final Map<List<Object>, Set<Origin>> endedCalls = new HashMap<>();
 
     CompetingReceiverRules(Deployed deployed) {
         this.deployed = deployed;
@@ -188,7 +196,7 @@ final class CompetingReceiverRules {
                     .takeWhile(other -> !other.model().name().equals(name))
                     .filter(other -> mayMissAMessage(wait, other))
                     .findFirst()
-                    .map(other -> sharedWait(wait, other))
+                    .map(other -> sharedWait(wait, other, ofEvent))
                     .orElse(null));
         }
         return byModel.values().stream();
@@ -201,8 +209,41 @@ final class CompetingReceiverRules {
         return mayBeLate
                 && mayMatchOneMessage(one.receiver(), other.receiver())
                 && promisesBoth(one, other)
+                && !endedCalls(one).contains(other.model().origin())
+                && !endedCalls(other).contains(one.model().origin())
                 && !deployed.isDropped(one.model())
                 && !deployed.isDropped(other.model());
+    }
+
+    /**
+     * Returns the processes that the wait's event ends by interrupting a call activity, and those that they call. They
+     * run only while their caller waits for that event, and never after it has come, so neither misses a message.
+     */
+    private Set<Origin> endedCalls(Element wait) {
+        String event = wait.receiver().name();
+        return endedCalls.computeIfAbsent(List.of(event, wait.model().origin()), key -> {
+            Set<Interrupter> ofEvent = wait.model().receivers().stream()
+                    .filter(receiver -> receiver.mayReceive(event, /* asPlainMessage= */ false))
+                    .map(receiver -> new Interrupter(receiver.id(), false))
+                    .collect(Collectors.toSet());
+            Deque<Model> open = new ArrayDeque<>(
+                    calledBy(wait.model(), call -> call.interrupters().stream().anyMatch(ofEvent::contains)));
+            Set<Origin> ended = new HashSet<>();
+            while (!open.isEmpty()) {
+                Model child = open.remove();
+                if (ended.add(child.origin())) {
+                    open.addAll(calledBy(child, call -> true));
+                }
+            }
+            return ended;
+        });
+    }
+
+    private List<Model> calledBy(Model caller, Predicate<Step> counts) {
+        return caller.steps().byKey().values().stream()
+                .filter(counts)
+                .flatMap(step -> deployed.called(caller, step).stream())
+                .toList();
     }
 
     private static boolean mayMatchOneMessage(Receiver one, Receiver other) {
@@ -226,8 +267,13 @@ final class CompetingReceiverRules {
                 .anyMatch(channel -> channel.names(event) || channels.stream().allMatch(promises));
     }
 
-    private static Problem sharedWait(Element wait, Element other) {
+    private static Problem sharedWait(Element wait, Element other, List<Element> ofEvent) {
         String event = wait.receiver().name();
+        // A start event counts as a receiver, so one receiver in total would make every message ambiguous.
+        String otherwise = ofEvent.stream().anyMatch(start -> takesAllOf(start, wait) || takesAllOf(start, other))
+                ? "Otherwise ignore this finding."
+                : "If each message is for only one of them, set policy.cardinality to one. If both always wait before"
+                        + " it comes, ignore this finding.";
         return wait.model()
                 .origin()
                 .problem(
@@ -236,8 +282,8 @@ final class CompetingReceiverRules {
                         "Its element " + wait.receiver().id() + " waits for event " + event + ", as "
                                 + other.receiver().id() + " in " + other.model().name() + " does.",
                         "If only one of them waits when a message comes, the other never gets that message.",
-                        "If both need each message, give one of them its own subscription, channel and event key. If"
-                                + " each message is for only one of them, set policy.cardinality to one.");
+                        "If both need each message, give one of them its own subscription, channel and event key. "
+                                + otherwise);
     }
 
     /**

@@ -2,10 +2,10 @@ package io.github.flowablepubsub.modelcheck;
 
 import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.modelcheck.Step.Interrupter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.Activity;
 import org.flowable.bpmn.model.CancelEventDefinition;
@@ -18,14 +18,13 @@ import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.SendEventServiceTask;
 import org.flowable.bpmn.model.TimerEventDefinition;
-import org.jspecify.annotations.Nullable;
 
-/** Finds an event of a process that can end a token from outside. */
+/** Finds the events of a process that can end a token from outside, the innermost first. */
 final class Interrupters {
 
     private final Process process;
     private final Map<FlowNode, FlowNode> endedByOtherBranch;
-    private final Map<FlowElementsContainer, Optional<Interrupter>> eventSubProcesses = new HashMap<>();
+    private final Map<FlowElementsContainer, List<Interrupter>> eventSubProcesses = new HashMap<>();
 
     Interrupters(Process process, List<FlowNode> nodes) {
         this.process = process;
@@ -33,30 +32,31 @@ final class Interrupters {
     }
 
     /** Returns what can end a token inside the node. The timer of a request only limits the wait for its reply. */
-    @Nullable
-    Interrupter during(FlowNode node) {
+    List<Interrupter> during(FlowNode node) {
         boolean isRequest = node instanceof SendEventServiceTask task && task.isTriggerable();
-        return first(boundaryEvents(node)
-                        .filter(event -> !(isRequest && TokenPaths.has(event, TimerEventDefinition.class))))
-                .orElseGet(() -> around(node));
+        List<Interrupter> own = among(boundaryEvents(node)
+                .filter(event -> !(isRequest && TokenPaths.has(event, TimerEventDefinition.class))));
+        return Stream.concat(own.stream(), around(node).stream()).toList();
     }
 
     /** Returns what can end a token that enters or leaves the node. The node's own boundary events don't exist then. */
-    @Nullable
-    Interrupter around(FlowNode node) {
+    List<Interrupter> around(FlowNode node) {
+        List<Interrupter> found = new ArrayList<>();
         for (FlowNode inner = node; inner != null; inner = inner.getSubProcess()) {
-            Optional<Interrupter> found = inner.equals(node) ? Optional.empty() : first(boundaryEvents(inner));
-            if (found.isEmpty() && !hasEndedItsSiblings(inner)) {
-                found = eventSubProcesses.computeIfAbsent(
-                        inner.getSubProcess() == null ? process : inner.getSubProcess(),
-                        scope -> first(TokenPaths.eventSubProcessStarts(scope).stream()));
+            if (!inner.equals(node)) {
+                found.addAll(among(boundaryEvents(inner)));
             }
-            if (found.isPresent()) {
-                return found.get();
+            if (!hasEndedItsSiblings(inner)) {
+                found.addAll(eventSubProcesses.computeIfAbsent(
+                        inner.getSubProcess() == null ? process : inner.getSubProcess(),
+                        scope -> among(TokenPaths.eventSubProcessStarts(scope).stream())));
             }
         }
         FlowNode end = endedByOtherBranch.get(node);
-        return end == null ? null : new Interrupter(end.getId(), true);
+        if (end != null) {
+            found.add(new Interrupter(end.getId(), true));
+        }
+        return found;
     }
 
     private static boolean hasEndedItsSiblings(FlowNode node) {
@@ -68,10 +68,10 @@ final class Interrupters {
         return node instanceof Activity activity ? activity.getBoundaryEvents().stream() : Stream.empty();
     }
 
-    private static Optional<Interrupter> first(Stream<? extends FlowNode> events) {
+    private static List<Interrupter> among(Stream<? extends FlowNode> events) {
         return events.filter(event -> Bpmn.interrupts(event) && !isThrownInside(event))
-                .findFirst()
-                .map(event -> new Interrupter(event.getId(), false));
+                .map(event -> new Interrupter(event.getId(), false))
+                .toList();
     }
 
     private static boolean isThrownInside(FlowNode event) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param waits whether the token stays until something from outside triggers it
  * @param isJob whether the token stays until a job runs, which has work to do
  * @param called the key of the process that a call activity calls
- * @param interrupter what can end the token at a job or call activity
+ * @param interrupters what can end the token at a job or call activity
  */
 record Step(
         String element,
@@ -20,7 +20,7 @@ record Step(
         boolean waits,
         boolean isJob,
         @Nullable String called,
-        @Nullable Interrupter interrupter) {
+        List<Interrupter> interrupters) {
 
     /** An interrupting event, or an end event that also ends other branches. */
     record Interrupter(String id, boolean isEndEvent) {}

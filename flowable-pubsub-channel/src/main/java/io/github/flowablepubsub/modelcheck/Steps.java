@@ -39,11 +39,11 @@ record Steps(Map<String, Step> byKey, List<String> starts) {
             String id = node.getId();
             List<FlowNode> inside = node instanceof SubProcess scope ? TokenPaths.starts(scope) : List.of();
             if (node.isAsynchronous()) {
-                Step.Interrupter interrupter =
+                List<Step.Interrupter> events =
                         node instanceof Activity activity && activity.getLoopCharacteristics() != null
                                 ? interrupters.during(node)
                                 : interrupters.around(node);
-                byKey.put(entry(node), new Step(id, List.of(id), false, leadsToWork(List.of(node)), null, interrupter));
+                byKey.put(entry(node), new Step(id, List.of(id), false, leadsToWork(List.of(node)), null, events));
             }
             boolean sends = node instanceof SendEventServiceTask task && !task.isSendSynchronously();
             String called = node instanceof CallActivity call ? call.getCalledElement() : null;
@@ -55,7 +55,7 @@ record Steps(Map<String, Step> byKey, List<String> starts) {
                             TokenPaths.isWaitState(node),
                             sends,
                             called,
-                            sends || called != null ? interrupters.during(node) : null));
+                            sends || called != null ? interrupters.during(node) : List.of()));
             if (node.isAsynchronousLeave()) {
                 byKey.put(
                         leave(node),

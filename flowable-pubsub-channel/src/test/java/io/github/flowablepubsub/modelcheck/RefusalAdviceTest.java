@@ -174,6 +174,22 @@ class RefusalAdviceTest {
     }
 
     @Test
+    void aCancellationThatACallerAndItsCalledProcessAwaitEndsBoth() {
+        String child =
+                process("child", "<startEvent id='in'/>" + flows("in wait") + WAIT + boundary("wait", CANCELLED));
+        String call = "<callActivity id='call' calledElement='child' flowable:inheritVariables='true'/>";
+        deploy(
+                inbound(name, BY_TYPE),
+                child,
+                order(flows("start call", "cancel book") + call + boundary("call", CANCELLED) + BOOK));
+
+        start("order", name);
+        send("cancelled", name, "DONE");
+
+        assertThat(runJobs()).containsExactly("order");
+    }
+
+    @Test
     void withMessageNamesADeclineIsNotBooked() {
         String wait =
                 "<intermediateCatchEvent id='wait'><messageEventDefinition messageRef='paymentMessage'/></intermediateCatchEvent>";

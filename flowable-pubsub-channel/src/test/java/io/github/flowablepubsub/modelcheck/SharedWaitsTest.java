@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.modelcheck;
 
+import static io.github.flowablepubsub.modelcheck.CancelledStepsTest.boundary;
 import static io.github.flowablepubsub.modelcheck.Snippets.BY_ORDER;
 import static io.github.flowablepubsub.modelcheck.Snippets.correlation;
 import static io.github.flowablepubsub.modelcheck.Snippets.detecting;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SharedWaitsTest extends SharedShop {
 
     private static final String PAYMENTS = fixed("paid", "");
+    private static final String PAID = Snippets.receives("paid", BY_ORDER);
     private static final String ORDER = order(waitFor("wait"));
     private static final String SHIPPING = model("shipping", waitFor("payment"));
     private static final String REQUEST = Snippets.send("paid", "requests", BY_ORDER.replace(":event", ":triggerEvent"))
@@ -35,7 +37,7 @@ class SharedWaitsTest extends SharedShop {
                         + " wait in process order does. If only one of them waits when a message comes, the other never"
                         + " gets that message. If both need each message, give one of them its own subscription,"
                         + " channel and event key. If each message is for only one of them, set policy.cardinality to"
-                        + " one.");
+                        + " one. If both always wait before it comes, ignore this finding.");
     }
 
     @Test
@@ -101,6 +103,39 @@ class SharedWaitsTest extends SharedShop {
         shop.deploy(ORDER).deployProcessFile("", "order.bpmn", SHIPPING);
 
         assertThat(errors(PAYMENTS)).isEmpty();
+    }
+
+    @Test
+    void oneReceiverInTotalIsNotAdvisedIfTheMessageAlsoStartsAProcess() {
+        assertThat(errors(PAYMENTS, ORDER, SHIPPING, process("audit", Snippets.start("start", "paid", ""))))
+                .singleElement()
+                .asString()
+                .contains("ignore this finding")
+                .doesNotContain("cardinality");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"call, true, 0", "call, false, 1", "pack, true, 1"})
+    void aCallerDoesNotCompeteWithAProcessThatItsEventEnds(String activity, boolean interrupts, int expected) {
+        String caller = order(call("shipping") + "<userTask id='pack'/>"
+                + boundary(activity, PAID).replace("attachedTo", "cancelActivity='" + interrupts + "' attachedTo"));
+
+        assertThat(errors(PAYMENTS, caller, SHIPPING)).hasSize(expected);
+    }
+
+    @Test
+    void anEventSubProcessAlsoEndsWhatIsCalledIndirectly_butNoOtherProcess() {
+        String caller = order(call("dispatch") + "<subProcess id='stop' triggeredByEvent='true'>"
+                + "<startEvent id='cancel' isInterrupting='true'>" + PAID + "</startEvent></subProcess>");
+        String dispatch = model("dispatch", call("billing") + call("dispatch").replace("'call'", "'again'"));
+
+        assertThat(errors(PAYMENTS, caller, dispatch, model("billing", waitFor("wait"))))
+                .isEmpty();
+        assertThat(errors(SHIPPING)).hasSize(1);
+    }
+
+    private static String call(String process) {
+        return "<callActivity id='call' calledElement='" + process + "'/>";
     }
 
     private static List<ModelFinding> errors(String... files) {
