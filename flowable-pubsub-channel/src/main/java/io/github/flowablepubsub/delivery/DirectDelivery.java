@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers a message straight from Pub/Sub, before it has an inbox row ({@code policy.ack: afterCorrelation}). One
  * transaction locks its lane, inserts the row, triggers the receivers and marks the row {@code DONE}. If the message is
- * neither delivered, filtered nor parked as a suspected copy, everything is rolled back. Thread safe.
+ * neither delivered nor filtered, nor a suspected copy or a leftover, everything is rolled back. Thread safe.
  */
 @Internal
 public final class DirectDelivery {
@@ -300,11 +300,12 @@ public final class DirectDelivery {
             throw new RejectedException(Rejected.heldBack(undelivered.error().summary()));
         }
         RowChange change = claimed.decide(session, outcome);
-        // A suspected copy needs a row: Pub/Sub would redeliver it in vain, and no operator could retry it.
+        // A suspected copy or a leftover needs a row: Pub/Sub would redeliver it in vain, and no operator could retry
+        // it.
         if (outcome instanceof Undelivered undelivered
                 && change.state() != MessageState.DONE
                 && change.reason() != Reason.FILTERED
-                && !(change.reason() == Reason.LEFTOVER && change.state() == MessageState.DISCARDED)
+                && change.reason() != Reason.LEFTOVER
                 && change.reason() != Reason.DUPLICATE_CONFLICT) {
             throw new RejectedException(new Rejected(
                     Objects.requireNonNullElse(change.reason(), undelivered.reason()),
