@@ -50,6 +50,7 @@ public final class InstanceLocks implements AutoCloseable {
     private final Callers callers;
     private final Audience audience;
     private final boolean forOperator;
+    private final long created = System.nanoTime();
 
     private final Set<String> locked = new HashSet<>();
 
@@ -115,6 +116,11 @@ public final class InstanceLocks implements AutoCloseable {
     /** Knows the call hierarchy of each locked receiver without a further query. */
     Callers callers() {
         return callers;
+    }
+
+    /** Returns the time since a moment before the delivery's transaction began. */
+    Duration age() {
+        return Duration.ofNanos(System.nanoTime() - created);
     }
 
     Audience audience() {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.flowable.common.engine.impl.context.Context;
@@ -42,12 +43,21 @@ final class LeftoverEvidence {
     /** The start of the root instance by the database's clock. */
     private final OffsetDateTime beganInDatabase;
 
-    LeftoverEvidence(ProcessEngineConfigurationImpl engine, InboxRow row, Hierarchy receiver, Instant began) {
+    /** Runs from before the row was read until after {@link #engineTime} was. */
+    private final Duration attemptAge;
+
+    LeftoverEvidence(
+            ProcessEngineConfigurationImpl engine,
+            InboxRow row,
+            Hierarchy receiver,
+            Instant began,
+            Supplier<Duration> attemptAge) {
         this.engine = engine;
         this.row = row;
         this.receiver = receiver;
         this.began = began;
         this.engineTime = engine.getClock().getCurrentTime().toInstant();
+        this.attemptAge = attemptAge.get();
         this.beganInDatabase = row.now().minus(Duration.between(began, engineTime));
     }
 
@@ -86,7 +96,19 @@ final class LeftoverEvidence {
         } else if (isClockSet()) {
             return buffered != null && row.receivedAt().isBefore(beganInDatabase);
         }
-        return row.publishedAt().toInstant().isBefore(began);
+        return row.publishedAt().toInstant().isBefore(began) && !isDueToSkew();
+    }
+
+    /**
+     * A node's clock that is ahead makes an instance seem younger than the reply to its own request. Only a lead that the
+     * database's clock proves counts, so that a slow attempt hides no leftover.
+     */
+    private boolean isDueToSkew() {
+        if (began.isAfter(engineTime)) {
+            return row.buffered() == null; // a start in the future: another node's clock is ahead, by an unknown time
+        }
+        OffsetDateTime beganAtLatest = beganInDatabase.plus(attemptAge);
+        return !row.publishedAt().isBefore(beganAtLatest) && !row.receivedAt().isBefore(beganAtLatest);
     }
 
     /** A start time by such a clock can't be compared with a publish time, but the instance's age can with the row's. */

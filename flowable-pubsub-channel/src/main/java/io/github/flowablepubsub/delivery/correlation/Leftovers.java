@@ -28,27 +28,28 @@ record Leftovers(Receivers receivers) {
     @Nullable
     Undelivered check(TriggerChecks.Subject subject) {
         InboxRow row = subject.row();
-        Callers callers = subject.callers();
-        if (row == null || callers == null) {
+        InstanceLocks locks = subject.locks();
+        if (row == null || locks == null) {
             return null;
         }
+        Callers callers = locks.callers();
         Stream<Hierarchy> waiting = subject.found().receivers().stream()
                 .filter(to -> Receivers.execution(to) != null)
                 .map(callers::of);
         return Stream.concat(waiting, subject.lookedUp().stream().map(callers::ofProcess))
-                .map(receiver -> check(subject.channel().config(), row, receiver))
+                .map(receiver -> check(subject.channel().config(), row, receiver, locks))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
     }
 
-    private @Nullable Undelivered check(ChannelConfig channel, InboxRow row, Hierarchy receiver) {
+    private @Nullable Undelivered check(ChannelConfig channel, InboxRow row, Hierarchy receiver, InstanceLocks locks) {
         String key = row.correlationKey();
         Date began = receiver.root().began();
         if (key == null || began == null || !appliesTo(channel, row.eventKey())) {
             return null;
         }
-        return new LeftoverEvidence(receivers.engine(), row, receiver, began.toInstant())
+        return new LeftoverEvidence(receivers.engine(), row, receiver, began.toInstant(), locks::age)
                 .find(key)
                 .map(earlier -> Outcome.undelivered(
                         Reason.LEFTOVER,

@@ -180,7 +180,7 @@ final class LookupCorrelation implements Correlation {
     }
 
     private Outcome deliver(PendingMessage message, Answer answer, InstanceLocks locks, Runnable beforeAction) {
-        Outcome objection = checks.beforeLookupAction(message, instances(answer.deliveries()), locks.callers());
+        Outcome objection = checks.beforeLookupAction(message, instances(answer.deliveries()), locks);
         if (objection != null) {
             return objection;
         }

@@ -56,8 +56,7 @@ final class SubscriptionCorrelation implements Correlation {
                 throw new LostRaceException("An event was deployed again while the message was read");
             }
         }
-        Outcome rejection =
-                checks.beforeTrigger(channel, found, pending.row(), pending.enteredFor(), turn, locks.callers());
+        Outcome rejection = checks.beforeTrigger(channel, found, pending.row(), pending.enteredFor(), turn, locks);
         if (rejection != null) {
             return rejection;
         }

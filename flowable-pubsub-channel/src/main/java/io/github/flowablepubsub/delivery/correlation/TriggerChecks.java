@@ -56,7 +56,7 @@ public final class TriggerChecks {
      * @param reopened null unless the stage is {@code REOPENED}
      * @param turn null if the row is
      * @param lookedUp the process instances that a look-up has found
-     * @param callers those of the locked receivers; null if the row is
+     * @param locks those of the receivers; null if the row is
      */
     record Subject(
             RegisteredChannel channel,
@@ -66,7 +66,7 @@ public final class TriggerChecks {
             @Nullable InboxMessage reopened,
             @Nullable Turn turn,
             List<String> lookedUp,
-            @Nullable Callers callers) {
+            @Nullable InstanceLocks locks) {
 
         Subject(
                 RegisteredChannel channel,
@@ -131,16 +131,14 @@ public final class TriggerChecks {
             @Nullable InboxRow row,
             @Nullable EnteredFor entered,
             @Nullable Turn turn,
-            @Nullable Callers callers) {
+            @Nullable InstanceLocks locks) {
         Undelivered objection = run(
-                Stage.TRIGGER,
-                actionOf(row),
-                new Subject(channel, found, row, entered, null, turn, List.of(), callers));
+                Stage.TRIGGER, actionOf(row), new Subject(channel, found, row, entered, null, turn, List.of(), locks));
         return objection == null ? found.rejection() : objection;
     }
 
     @Nullable
-    Undelivered beforeLookupAction(PendingMessage message, List<String> instances, Callers callers) {
+    Undelivered beforeLookupAction(PendingMessage message, List<String> instances, InstanceLocks locks) {
         Subject subject = new Subject(
                 message.parsed().channel(),
                 Found.NONE,
@@ -149,7 +147,7 @@ public final class TriggerChecks {
                 null,
                 null,
                 instances,
-                callers);
+                locks);
         return run(Stage.TRIGGER, actionOf(message.row()), subject);
     }
 

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.flowable.common.engine.impl.history.HistoryLevel;
-import org.flowable.common.engine.impl.runtime.Clock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -442,7 +441,6 @@ abstract class LeftoverContract extends ReturningCustomers {
         deployPlan("{}");
         String first = paidPlan();
         Row stray = publish("paid", "WAITING");
-        Clock clock = lab.node.engine.getProcessEngineConfiguration().getClock();
         clock.setCurrentTime(Date.from(Instant.now().plus(Duration.ofDays(30))));
         try {
             String next = lab.startOrder(name, name);
@@ -453,6 +451,27 @@ abstract class LeftoverContract extends ReturningCustomers {
         } finally {
             clock.reset();
         }
+    }
+
+    /** The delivering node is the one that has started the instance, or has the right time. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNodeClockThatIsAheadParksTheStrayPaymentButNotTheFastReply(boolean onSameNode) {
+        deployPlan("{}");
+        String first = paidPlan();
+        Row stray = publish("paid", "WAITING");
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set PUBLISHED_AT_ = PUBLISHED_AT_ - interval '1' minute where ID_ <= "
+                + stray.id() + " and CHANNEL_KEY_ = '" + name + "'");
+        clock.lead = Duration.ofSeconds(30);
+        String next = lab.startOrder(name, name);
+        leftover(stray);
+        clock.lead = onSameNode ? Duration.ofSeconds(50) : Duration.ZERO; // to that node, the reply takes 20 seconds
+
+        String reply = lab.publish(name, body("paid"));
+
+        eventually("it is attempted", () -> !rows("MESSAGE_ID_ = '" + reply + "' and STATE_ <> 'OPEN'")
+                .isEmpty());
+        assertThat(booked).containsExactly(first, next);
     }
 
     @Test
@@ -470,16 +489,19 @@ abstract class LeftoverContract extends ReturningCustomers {
     }
 
     @Test
-    void withAfterCorrelationALeftoverGoesToTheDeadLetterTopic() {
+    void withAfterCorrelationALeftoverIsParkedAndARetryBooksIt() {
         String first = strayWithAfterCorrelation("");
         String next = lab.startOrder(name, name);
 
         operator.resume(channel(), "anna", null);
 
         eventually("it is gone", () -> lab.server.stats(name + "-sub").unacked() == 0);
-        assertThat(lab.server.stats(name + "-sub").deadLettered()).isOne();
+        assertThat(lab.server.stats(name + "-sub").deadLettered()).isZero();
+        Row parked = leftover(rows("true").get(1));
         assertThat(booked).containsExactly(first);
-        publish("paid", "DONE");
+        assertThat(diagnosis(parked).nextStep()).contains("A retry delivers it to instance " + next);
+        operator.retry(seen(parked), "anna");
+        lab.done(parked);
         assertThat(booked).containsExactly(first, next);
     }
 
@@ -653,20 +675,5 @@ abstract class LeftoverContract extends ReturningCustomers {
                 name + "-caller",
                 IntStream.range(0, calls).mapToObj(i -> call.formatted(i, name)).toArray(String[]::new)));
         return name + "-caller";
-    }
-
-    /** Deploys a process that a message starts, and that books the awaited event. */
-    private void deploySignUp(String signUp, String awaited) {
-        lab.node.deployEvents(Map.of("s.event", signUp));
-        lab.channel(name, "{}", BY_TYPE);
-        String start =
-                """
-                <startEvent id="start"><extensionElements>
-                  <flowable:eventType>signedUp%s</flowable:eventType>
-                  <flowable:eventOutParameter source="auftragId" target="auftragId"/>
-                </extensionElements></startEvent>"""
-                        .formatted(name);
-        lab.node.deployProcess(Models.chain(name, Models.catchEvent("wait", awaited), BOOK)
-                .replace("<startEvent id=\"start\"/>", start));
     }
 }

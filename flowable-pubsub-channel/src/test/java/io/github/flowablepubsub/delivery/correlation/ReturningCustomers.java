@@ -16,11 +16,14 @@ import io.github.flowablepubsub.lab.StatementHook;
 import io.github.flowablepubsub.operations.Diagnosis;
 import io.github.flowablepubsub.operations.PubSubInboxService;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.time.Duration;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.flowable.common.engine.impl.history.HistoryLevel;
+import org.flowable.common.engine.impl.util.DefaultClockImpl;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.TaskService;
 import org.flowable.engine.delegate.JavaDelegate;
@@ -35,12 +38,23 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ReturningCustomers {
 
+    /** The engine's clock, which a test can let run ahead of the database and Pub/Sub. */
+    static final class SkewedClock extends DefaultClockImpl {
+        volatile Duration lead = Duration.ZERO;
+
+        @Override
+        public Date getCurrentTime() {
+            return Date.from(super.getCurrentTime().toInstant().plus(lead));
+        }
+    }
+
     static final String BY_TYPE = "{\"jsonField\": \"type\"}";
     static final String BOOK = Models.service("book", "book");
 
     /** The instance of each booking. */
     final List<String> booked = new CopyOnWriteArrayList<>();
 
+    final SkewedClock clock = new SkewedClock();
     final StatementHook statements = new StatementHook();
     final Lab lab;
     final RuntimeService runtime;
@@ -62,7 +76,7 @@ abstract class ReturningCustomers {
                 kind.create(),
                 Map.of("book", book, "lookup", lookup),
                 settings -> settings,
-                engine -> engine.setHistoryLevel(history));
+                engine -> engine.setHistoryLevel(history).setClock(clock));
         cleanup = new ChannelCleanup(() -> lab);
         runtime = lab.node.engine.getRuntimeService();
         operator = lab.node.pubsub.inbox();
@@ -96,6 +110,7 @@ abstract class ReturningCustomers {
     @AfterEach
     void endFaults() {
         statements.end();
+        clock.lead = Duration.ZERO;
     }
 
     @AfterAll
@@ -122,6 +137,21 @@ abstract class ReturningCustomers {
         String lookup = ", \"receiverDelegateExpression\": \"${lookup}\"";
         lab.node.deployEvents(Map.of("l.channel", Models.channel(name, name + "-sub", "{}", BY_TYPE, lookup)));
         lab.node.deployProcess(Models.chain(name, "<receiveTask id=\"wait\"/>", BOOK));
+    }
+
+    /** Deploys a process that a message starts, and that books the awaited event. */
+    void deploySignUp(String signUp, String awaited) {
+        lab.node.deployEvents(Map.of("s.event", signUp));
+        lab.channel(name, "{}", BY_TYPE);
+        String start =
+                """
+                <startEvent id="start"><extensionElements>
+                  <flowable:eventType>signedUp%s</flowable:eventType>
+                  <flowable:eventOutParameter source="auftragId" target="auftragId"/>
+                </extensionElements></startEvent>"""
+                        .formatted(name);
+        lab.node.deployProcess(Models.chain(name, Models.catchEvent("wait", awaited), BOOK)
+                .replace("<startEvent id=\"start\"/>", start));
     }
 
     String paidPlan() {
