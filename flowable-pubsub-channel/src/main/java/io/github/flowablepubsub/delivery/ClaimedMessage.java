@@ -212,7 +212,7 @@ final class ClaimedMessage {
         return suspicion.original();
     }
 
-    private Optional<String> endedInstance(InboxSession session) {
+    private Optional<EndedInstances.Finding> endedInstance(InboxSession session) {
         return Optional.of(row.id())
                 .filter(id -> EndedInstances.makeLeftovers(channel.config(), row.eventKey()))
                 .map(session.operators()::message)

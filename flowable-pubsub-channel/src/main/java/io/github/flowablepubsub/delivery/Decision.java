@@ -7,6 +7,8 @@ import io.github.flowablepubsub.channel.ChannelPolicy.OnLeftover;
 import io.github.flowablepubsub.channel.ChannelPolicy.OnNoMatch;
 import io.github.flowablepubsub.channel.ChannelPolicy.RetryPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.TimeToLive;
+import io.github.flowablepubsub.delivery.correlation.EndedInstances.Finding;
+import io.github.flowablepubsub.delivery.correlation.EndedInstances.Late;
 import io.github.flowablepubsub.delivery.correlation.Outcome;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Detail;
 import io.github.flowablepubsub.delivery.correlation.Outcome.Undelivered;
@@ -78,7 +80,7 @@ public final class Decision {
             Supplier<String> diagnosis,
             Supplier<OffsetDateTime> backoffRestart,
             @Nullable Long copyOf,
-            Supplier<Optional<String>> endedInstance) {
+            Supplier<Optional<Finding>> endedInstance) {
 
         OffsetDateTime now() {
             return row.now();
@@ -154,9 +156,10 @@ public final class Decision {
         boolean hasExpired = (awaited == null && outcome.detail() != Detail.POLLED) || !expires.isAfter(facts.now());
         boolean mayBeLate =
                 reason == Reason.NO_MATCH && facts.copyOf() == null && (hasExpired || isDueForAlert(facts, policy));
-        Optional<String> ended = mayBeLate ? facts.endedInstance().get() : Optional.empty();
-        if (ended.isPresent()) {
-            return leftover(ErrorText.of(ended.get() + ". No instance with its key runs"), facts, policy);
+        Finding ended = mayBeLate ? facts.endedInstance().get().orElse(null) : null;
+        if (ended != null && (hasExpired || ended.late() == Late.YES)) {
+            return leftover(
+                    ErrorText.of(ended.text() + ". No running instance is known to have its key"), facts, policy);
         } else if (hasExpired) {
             return expired(outcome, reason, facts, policy);
         }

@@ -3,9 +3,11 @@ package io.github.flowablepubsub.operations;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.ChannelPolicy.OnLeftover;
+import io.github.flowablepubsub.channel.ChannelPolicy.OnNoMatch;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.delivery.correlation.EndedInstances;
 import io.github.flowablepubsub.delivery.correlation.EndedInstances.Finding;
+import io.github.flowablepubsub.delivery.correlation.EndedInstances.Late;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.Reason;
@@ -57,15 +59,24 @@ record LateMessageAdvice(InboxTransactions transactions, ChannelRegistry channel
         Finding ended = instances.find().orElse(null);
         if (ended == null) {
             return usual;
-        } else if (!ended.isLate() || !EndedInstances.makeLeftovers(channel, message.eventKey())) {
+        } else if (ended.late() == Late.NO || !EndedInstances.keepFromNextInstance(channel, message.eventKey())) {
             return usual.withCause(usual.cause() + " " + ended.text() + ".");
         }
         ChannelPolicy policy = channel.policy(message.eventKey());
-        String fate = policy.parking().onLeftover() == OnLeftover.DISCARD ? "discarded" : "parked";
+        String fate;
+        if (EndedInstances.makeLeftovers(channel, message.eventKey())) {
+            fate = (policy.parking().onLeftover() == OnLeftover.DISCARD ? "discarded" : "parked") + " as a leftover at "
+                    + (ended.late() == Late.YES ? dueAt(message, policy) : message.expiresAt());
+        } else {
+            fate = (policy.parking().onNoMatch() == OnNoMatch.DISCARD ? "discarded" : "parked") + " at "
+                    + message.expiresAt();
+        }
+        String caution = ended.late() == Late.YES
+                ? ""
+                : "If a new instance has this key and does not wait yet, leave the message: the plugin can't see that. ";
         return new Diagnosis(
                 "The instance with this message's key has ended. " + ended.text() + ".",
-                Reason.remedy(Reason.LEFTOVER.name()) + " It is " + fate + " as a leftover at " + dueAt(message, policy)
-                        + ".",
+                caution + Reason.remedy(Reason.LEFTOVER.name()) + " It is " + fate + ".",
                 null);
     }
 
@@ -83,7 +94,7 @@ record LateMessageAdvice(InboxTransactions transactions, ChannelRegistry channel
         String retry = waiting(session, message)
                 .or(() -> instances.running().map(id -> "instance " + id + ", as soon as that waits for it"))
                 .map(receiver -> "A retry delivers it to " + receiver + ".")
-                .orElse("No instance has this key now, so retry it only after the new instance has started.");
+                .orElse("No instance is known to have this key now, so retry it only if a new one has started.");
         return new Diagnosis(
                 usual.cause()
                         + instances

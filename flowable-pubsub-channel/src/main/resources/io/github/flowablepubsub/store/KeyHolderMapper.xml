@@ -15,4 +15,13 @@
         group by INSTANCE_ having count(distinct TEXT_) >= ${values.size()} limit #{limit}
     </select>
 
+    <select id="countVariables" resultType="int" flushCache="true">
+        select count(*) from (select 1 ONE_ from ${prefix}ACT_RU_VARIABLE limit #{limit}) v
+    </select>
+
+    <select id="anyInstanceOf" resultType="string" flushCache="true">
+        select e.PROC_INST_ID_ from ${prefix}ACT_RE_PROCDEF d join ${prefix}ACT_RU_EXECUTION e on e.PROC_DEF_ID_ = d.ID_
+        where d.KEY_ = #{process} limit 1
+    </select>
+
 </mapper>

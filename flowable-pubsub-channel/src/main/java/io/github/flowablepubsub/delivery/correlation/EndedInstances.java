@@ -19,16 +19,20 @@ import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
 import io.github.flowablepubsub.store.LeftoverMapper.Neighbour;
 import io.github.flowablepubsub.store.ProgressMapper.DefinitionRow;
+import io.github.flowablepubsub.store.StoredDefinition;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;
+import io.github.flowablepubsub.store.Triggered;
 import io.github.flowablepubsub.support.Texts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.flowable.bpmn.model.CallActivity;
@@ -49,13 +53,21 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class EndedInstances {
 
+    /** Whether a message comes too late. */
+    public enum Late {
+        NO,
+        /** As {@link #YES}, but a running instance may have the key where it can't be searched for. */
+        PROBABLY,
+        /** An ended instance had the whole key and may have awaited the event, and no instance with that key runs. */
+        YES
+    }
+
     /**
      * What is known of an ended instance.
      *
      * @param text names the instance and its end, without a final period
-     * @param isLate whether it had the whole key and may have awaited the event, and no instance with that key runs
      */
-    public record Finding(String text, boolean isLate) {}
+    public record Finding(String text, Late late) {}
 
     /** A root instance that had a key. The history may not know it, and its definition may be deleted. */
     private record Ended(String id, @Nullable DefinitionRow definition, @Nullable InstanceRow historic) {
@@ -76,6 +88,7 @@ public final class EndedInstances {
     private final String key;
     private final String event;
     private final Supplier<Holders> ofWholeKey;
+    private final Supplier<Boolean> hasFewVariables;
     private final Supplier<Optional<String>> running = Suppliers.memoize(this::findRunning);
 
     private EndedInstances(
@@ -87,6 +100,7 @@ public final class EndedInstances {
         this.key = key;
         this.event = event;
         this.ofWholeKey = Suppliers.memoize(() -> holders(key));
+        this.hasFewVariables = Suppliers.memoize(instances::hasFewVariables);
     }
 
     /** Returns empty for a message without a key or an event. */
@@ -99,32 +113,86 @@ public final class EndedInstances {
     }
 
     /**
-     * Returns whether a late message of this event becomes a leftover. A channel that discards its expired messages does
-     * not want them parked. With {@code afterCorrelation}, Pub/Sub decides how long a message may wait.
+     * Returns whether a late message of this event becomes a leftover while it waits. A channel that discards its expired
+     * messages does not want them parked. With {@code afterCorrelation}, Pub/Sub decides how long a message may wait.
      */
     public static boolean makeLeftovers(ChannelConfig channel, @Nullable String event) {
         ChannelPolicy policy = channel.policy(event);
-        return Leftovers.appliesTo(channel, event)
+        return keepFromNextInstance(channel, event)
                 && policy.ack() == ChannelPolicy.Ack.AFTER_STORE
                 && (policy.parking().onLeftover() == OnLeftover.DISCARD
                         || policy.parking().onNoMatch() == OnNoMatch.PARK);
     }
 
-    /** Names the ended instance that had the key, or else one that had a part of the key. */
-    public Optional<Finding> find() {
-        return ifLate().map(text -> new Finding(text, /* isLate= */ true)).or(() -> latest(ofWholeKey.get(), "this key")
-                .or(this::ofPart)
-                .map(text -> new Finding(text, /* isLate= */ false)));
+    /** Returns whether a late message of this event is kept from the next instance with its key. */
+    public static boolean keepFromNextInstance(ChannelConfig channel, @Nullable String event) {
+        return Leftovers.appliesTo(channel, event);
     }
 
-    /** Returns the text of {@link #find} if the message is late. */
-    public Optional<String> ifLate() {
-        return ofWholeKey.get().ended().stream()
+    /** Names the ended instance that had the key, or else one that had a part of the key. */
+    public Optional<Finding> find() {
+        return ifLate().or(() ->
+                latest(ofWholeKey.get(), "this key").or(this::ofPart).map(text -> new Finding(text, Late.NO)));
+    }
+
+    /** Like {@link #find}, but empty for {@link Late#NO}. */
+    public Optional<Finding> ifLate() {
+        Ended ended = ofWholeKey.get().ended().stream()
                 .filter(this::mayHaveAwaitedEvent)
                 .findFirst()
-                .map(ended -> describe(ended, "this key"))
+                .orElse(null);
+        return Optional.ofNullable(ended)
+                .map(last -> describe(last, "this key"))
                 .or(() -> LeftoverEvidence.otherLeftover(ofWholeKey.get().rows()))
-                .filter(text -> running().isEmpty());
+                .filter(text -> running().isEmpty())
+                .map(text -> new Finding(text, wouldFindSuccessor(ended) ? Late.YES : Late.PROBABLY));
+    }
+
+    /** Returns whether a new instance with the key would be found before it waits, judging by the ended one. */
+    private boolean wouldFindSuccessor(@Nullable Ended ended) {
+        return ended == null
+                ? hasFewVariables.get()
+                : (hasFewVariables.get() && !mayRunWithComputedKey(ended))
+                        || beganWith(ended, key, ofWholeKey.get())
+                        || parts().values().stream().anyMatch(part -> beganWith(ended, part, holders(part)));
+    }
+
+    /** No variable holds a key such as <code>${order.id}</code>. */
+    private boolean mayRunWithComputedKey(Ended ended) {
+        DefinitionRow definition = ended.definition();
+        return definition != null
+                && triggeredElements(ended, ofWholeKey.get())
+                        .flatMap(element -> Stream.ofNullable(Bpmn.receiver(element)))
+                        .flatMap(wait -> wait.correlation().values().stream())
+                        .anyMatch(Expressions::isComputed)
+                && session.keyHolders().anyInstanceOf(definition.key()) != null;
+    }
+
+    /** Returns whether the instance had this value from its start, and no instance that has it runs. */
+    private boolean beganWith(Ended ended, String value, Holders holders) {
+        InstanceRow historic = ended.historic();
+        return holders.running().isEmpty()
+                && (value.equals(ended.id())
+                        || (historic != null && value.equals(historic.businessKey()))
+                        || triggeredElements(ended, holders).anyMatch(Bpmn::isProcessStart)
+                        // Flowable may record no activity for a start, and a look-up never does.
+                        || (!channel.hasLookup() && receivers(ended, holders).anyMatch(to -> to.activity() == null)));
+    }
+
+    private static Stream<Triggered.Receiver> receivers(Ended ended, Holders holders) {
+        return holders.rows().stream().flatMap(row -> row.receivers().stream()).filter(receiver -> receiver.root()
+                .equals(ended.id()));
+    }
+
+    /** A row of an earlier release names no definition. */
+    private static Stream<FlowElement> triggeredElements(Ended ended, Holders holders) {
+        DefinitionRow root = ended.definition();
+        return root == null || root.isCase()
+                ? Stream.empty()
+                : receivers(ended, holders)
+                        .distinct()
+                        .flatMap(to -> Stream.ofNullable(StoredProcesses.element(
+                                Objects.requireNonNullElse(to.definition(), root.id()), to.activity())));
     }
 
     /** Returns the id of a running instance that has the whole key. */
@@ -138,7 +206,9 @@ public final class EndedInstances {
         return firstOfTenant(ofWholeKey.get().running())
                 .or(() -> firstOfTenant(instances.runningWithBusinessKey(key)))
                 .or(() -> firstOfTenant(instances.running(subscribers())))
-                .or(() -> firstOfTenant(instances.runningWithValues(parts.isEmpty() ? List.of(key) : parts.values())));
+                .or(() -> hasFewVariables.get()
+                        ? firstOfTenant(instances.runningWithValues(parts.isEmpty() ? List.of(key) : parts.values()))
+                        : Optional.empty());
     }
 
     private List<String> subscribers() {
@@ -215,16 +285,26 @@ public final class EndedInstances {
         } else if (definition.isCase()) {
             return CmmnReceivers.mayAwait(definition.id(), this::mayBeEvent);
         }
-        return StoredProcesses.process(definition.id()).map(this::mayAwait).orElse(true);
+        return mayAwait(definition.id(), new HashSet<>());
     }
 
-    private boolean mayAwait(Process process) {
+    private boolean mayAwait(String definition, Set<String> visited) {
+        Process process = StoredProcesses.process(definition).orElse(null);
         BpmnMessageTarget target = channel.correlation();
-        return (target != null && target.processDefinitionKey().equals(process.getId()))
+        return process == null
+                || (target != null && target.processDefinitionKey().equals(process.getId()))
                 || process.findFlowElementsOfType(FlowElement.class).stream()
-                        .anyMatch(element -> element instanceof CallActivity
+                        .anyMatch(element -> (element instanceof CallActivity call && mayAwait(call, visited))
                                 || element instanceof CaseServiceTask
                                 || (!Bpmn.isProcessStart(element) && mayBeEvent(Bpmn.declaredEvent(element))));
+    }
+
+    /** Judges by the called process's latest versions. An expression or an id names none, and may call anything. */
+    private boolean mayAwait(CallActivity call, Set<String> visited) {
+        List<StoredDefinition> called = LatestDefinitions.withKey(
+                engine, Kind.PROCESS, Objects.requireNonNullElse(call.getCalledElement(), ""));
+        return called.isEmpty()
+                || called.stream().anyMatch(each -> visited.add(each.id()) && mayAwait(each.id(), visited));
     }
 
     private boolean mayBeEvent(@Nullable String type) {

@@ -17,6 +17,9 @@ record StoredInstances(InboxSession session, ProcessEngineConfigurationImpl engi
 
     static final int LIMIT = 100;
 
+    /** No index covers the values of variables, so a larger table is not searched. */
+    static final int MAX_VARIABLES = 50_000;
+
     List<InstanceRow> running(Collection<String> ids) {
         return read(runtimeTables(), /* byBusinessKey= */ false, ids);
     }
@@ -44,7 +47,11 @@ record StoredInstances(InboxSession session, ProcessEngineConfigurationImpl engi
         return exactly(key, found);
     }
 
-    /** Scans the variables of all running instances. */
+    boolean hasFewVariables() {
+        return session.keyHolders().countVariables(MAX_VARIABLES + 1) <= MAX_VARIABLES;
+    }
+
+    /** Scans the variables of all running instances, so ask {@link #hasFewVariables} first. */
     List<InstanceRow> runningWithValues(Collection<String> values) {
         Set<String> texts = values.stream().map(this::comparable).collect(Collectors.toSet());
         return running(session.keyHolders().withValues(texts, LIMIT));

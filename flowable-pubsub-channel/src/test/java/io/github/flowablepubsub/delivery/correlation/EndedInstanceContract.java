@@ -10,10 +10,12 @@ import io.github.flowablepubsub.operations.Diagnosis;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.flowable.common.engine.impl.history.HistoryLevel;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks what becomes of a message whose instance has ended, while no other instance waits for it. */
 abstract class EndedInstanceContract extends ReturningCustomers {
 
-    private static final String STAYS = "WAITING NO_MATCH";
-    private static final String PARKED = "PARKED LEFTOVER";
+    static final String STAYS = "WAITING NO_MATCH";
+    static final String PARKED = "PARKED LEFTOVER";
 
     private final boolean hasHistory;
 
@@ -93,7 +95,7 @@ abstract class EndedInstanceContract extends ReturningCustomers {
 
         assertThat(leftover(stray).error()).contains(first, "policy.parking.onLeftover");
         assertThat(diagnosis(stray).cause()).contains(first);
-        assertThat(diagnosis(stray).nextStep()).contains("refund", "Discard it", "No instance has this key now");
+        assertThat(diagnosis(stray).nextStep()).contains("refund", "Discard it", "No instance is known");
         operator.discard(seen(stray), "anna", "Refunded");
         String next = paidPlan();
         assertThat(booked).containsExactly(first, next);
@@ -194,6 +196,80 @@ abstract class EndedInstanceContract extends ReturningCustomers {
     }
 
     @Test
+    void itStaysBufferedForANewInstanceThatHasItsKeyInAnObject() {
+        String first = paidPlanWithKeyInObject(null);
+        String next = lab.startProcess(name, orderObject(name));
+        Row early = publish("paid", "WAITING");
+        assertThat(diagnosis(early).nextStep()).contains("If a new instance has this key", "refund");
+
+        assertThat(afterAlert(early)).isEqualTo(STAYS);
+
+        completeTask(next);
+        lab.done(early);
+        assertThat(booked).containsExactly(first, next);
+    }
+
+    @Test
+    void withAKeyInAnObjectItIsParkedAtItsAlertIfNothingRuns() {
+        paidPlanWithKeyInObject(null);
+
+        assertThat(afterAlert(publish("paid", "WAITING"))).isEqualTo(PARKED);
+    }
+
+    @Test
+    void withAKeyInAnObjectItIsParkedAtItsAlertIfThatIsTheBusinessKey() {
+        assumeTrue(hasHistory, "Only the history knows the business key of an ended instance");
+        paidPlanWithKeyInObject(name);
+        lab.startProcess(name, orderObject("another"));
+
+        assertThat(afterAlert(publish("paid", "WAITING"))).isEqualTo(PARKED);
+    }
+
+    @Test
+    void withAKeyInAnObjectItIsALeftoverAtItsExpiry() {
+        paidPlanWithKeyInObject(null);
+        lab.startProcess(name, orderObject("another"));
+        Row stray = publish("paid", "WAITING");
+
+        lab.inbox.age(stray.messageId(), Duration.ofDays(8));
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set FINISHED_AT_ = FINISHED_AT_ - interval '8' day,"
+                + " NEXT_ATTEMPT_ = NEXT_ATTEMPT_ - interval '8' day where STATE_ = 'DONE' and CHANNEL_KEY_ = '" + name
+                + "'");
+
+        leftover(stray);
+    }
+
+    private String paidPlanWithKeyInObject(@Nullable String businessKey) {
+        lab.channel(name, "{}", BY_TYPE);
+        lab.node.deployProcess(Models.chain(name, Models.userTask("check"), Models.catchEvent("wait", "paid"), BOOK)
+                .replace("${auftragId}", "${order.id}"));
+        String plan = runtime.startProcessInstanceByKey(name, businessKey, orderObject(name))
+                .getId();
+        completeTask(plan);
+        publish("paid", "DONE");
+        return plan;
+    }
+
+    private static Map<String, Object> orderObject(String id) {
+        return Map.of("order", new HashMap<>(Map.of("id", id)));
+    }
+
+    @Test
+    void ifExpiredMessagesAreDiscardedTheAdviceKeepsTheRefundAndTheNextInstanceIsSpared() {
+        deployPlan("{\"parking\": {\"onNoMatch\": \"discard\"}}");
+        String first = paidPlan();
+        Row stray = publish("paid", "WAITING");
+
+        assertThat(diagnosis(stray).nextStep())
+                .contains("refund", "It is discarded at")
+                .doesNotContain("delivered as soon as");
+
+        lab.startOrder(name, name);
+        leftover(stray);
+        assertThat(booked).containsExactly(first);
+    }
+
+    @Test
     void itStaysBufferedForTheNextProcessIfTheEndedOneNeverAwaitsItsEvent() {
         deployPlan("{}");
         lab.node.deployProcess(Models.chain(name + "-refund", Models.catchEvent("wait", "cancelled"), BOOK));
@@ -205,6 +281,18 @@ abstract class EndedInstanceContract extends ReturningCustomers {
         String refund = lab.startOrder(name + "-refund", name);
         lab.done(early);
         assertThat(booked).containsExactly(plan, refund);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"paid, " + PARKED, "cancelled, " + STAYS})
+    void aCallerAwaitsOnlyWhatItsCalledProcessDoes(String event, String outcome) {
+        deployPlan("{}");
+        String call = "<callActivity id=\"call\" calledElement=\"%s\" flowable:inheritVariables=\"true\"/>";
+        lab.node.deployProcess(Models.chain(name + "-caller", call.formatted(name)));
+        lab.startOrder(name + "-caller", name);
+        publish("paid", "DONE");
+
+        assertThat(afterAlert(publish(event, "WAITING"))).isEqualTo(outcome);
     }
 
     @Test
@@ -258,7 +346,7 @@ abstract class EndedInstanceContract extends ReturningCustomers {
     }
 
     /** Lets the time until the message's alert pass, and returns its state and reason after the attempt. */
-    private String afterAlert(Row row) {
+    String afterAlert(Row row) {
         lab.inbox.age(row.messageId(), Duration.ofMinutes(61));
         String judged = "ID_ = " + row.id()
                 + " and (STATE_ in ('PARKED', 'DISCARDED') or STATE_ = 'WAITING' and ALARMED_AT_ is not null)";
