@@ -4,6 +4,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.channel.pipeline.KeyReader;
+import io.github.flowablepubsub.delivery.correlation.EndedInstances;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Lane;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +97,26 @@ public final class TestKitAccess {
     public boolean discardsExpired(String channel, String tenant, String eventKey) {
         return channel(channel, tenant).config().policy(eventKey).parking().onNoMatch()
                 == ChannelPolicy.OnNoMatch.DISCARD;
+    }
+
+    /** Returns whether the policy discards the leftovers of this event. */
+    public boolean discardsLeftovers(String channel, String tenant, String eventKey) {
+        return node.channels
+                .find(new ChannelId(channel, tenant))
+                .map(RegisteredChannel::config)
+                .filter(config -> EndedInstances.makeLeftovers(config, eventKey))
+                .filter(config -> config.policy(eventKey).parking().onLeftover() == ChannelPolicy.OnLeftover.DISCARD)
+                .isPresent();
+    }
+
+    /** Returns whether a waiting row's instance has ended, so that the row would become a leftover. */
+    public boolean isLate(String channel, String tenant, Long row) {
+        return node.transactions.call(
+                session -> Optional.ofNullable(session.operators().message(row))
+                        .flatMap(message -> EndedInstances.of(
+                                session, channel(channel, tenant).config(), message))
+                        .flatMap(EndedInstances::ifLate)
+                        .isPresent());
     }
 
     /** Returns the key by which a channel would deduplicate a message; null if the message has none. */

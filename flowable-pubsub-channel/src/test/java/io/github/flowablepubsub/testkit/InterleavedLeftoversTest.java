@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.server.Interleavings;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,6 +69,28 @@ class InterleavedLeftoversTest {
         assertThat(InterleavingsLab.stories(cancellable(RIGHT_KEY)))
                 .anyMatch(story -> story.contains("is delivered to withdraw"))
                 .anyMatch(story -> story.endsWith("waits for a receiver."));
+    }
+
+    @Test
+    void aPolicyThatDiscardsLeftoversAllowsALateMessage_butNeitherAnUnknownNorAWrongKey() {
+        Subscriptions.channel(kit, "scans", "{\"parking\": {\"onLeftover\": \"discard\"}}");
+        Function<String, Interleavings> paidAnd = body -> kit.sequence(await("wait", "paid"))
+                .message("scans", PAID)
+                .message("scans", body)
+                .runs(2);
+
+        paidAnd.apply(Subscriptions.body("paid", "again")).check();
+        assertThatThrownBy(paidAnd.apply(PAID.replace("4711", "4712"))::check)
+                .hasMessageStartingWith("A message paid is left over.");
+        String waits = interruption("cancel", "check", "cancelled")
+                + interruption("withdraw", "refund", "cancelled").replace(RIGHT_KEY, "R-1");
+        Interleavings wrongKey = kit.startOf(
+                        model(waits, await("wait", "paid"), Models.userTask("check"), Models.userTask("refund")))
+                .userTask("check")
+                .userTask("refund")
+                .message("scans", PAID)
+                .message("scans", CANCELLED);
+        assertThatThrownBy(wrongKey::check).hasMessageStartingWith(IGNORED);
     }
 
     @Test

@@ -153,8 +153,10 @@ final class MessageChecks {
     /** Checks a run in which nothing is left to happen for messages that still wait. */
     Optional<Problem> leftover() {
         return deliveries
-                .find(row ->
-                        row.is("WAITING") && !row.isCopy() && !mayBeLeftOver(row) && !stage.plugin.discardsExpired(row))
+                .find(row -> row.is("WAITING")
+                        && !row.isCopy()
+                        && !mayBeLeftOver(row)
+                        && !stage.plugin.discardsInTheEnd(row))
                 .map(left -> problem(
                         left.row(),
                         "is left over",

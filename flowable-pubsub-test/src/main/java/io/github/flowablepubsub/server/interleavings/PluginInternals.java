@@ -151,9 +151,18 @@ final class PluginInternals {
         return access.call("waitKey", event, configuration).text();
     }
 
-    /** Returns whether the row's policy discards it when it expires, so that no operator gets to see it. */
-    boolean discardsExpired(InboxRow row) {
-        return access.call("discardsExpired", row.lane().channel(), row.lane().tenant(), String.valueOf(row.event()))
+    /** Returns whether the policy discards a row that keeps waiting, so that no operator gets to see it. */
+    boolean discardsInTheEnd(InboxRow row) {
+        return ask("discardsExpired", row, String.valueOf(row.event()))
+                || (discardsLeftovers(row) && ask("isLate", row, row.id()));
+    }
+
+    boolean discardsLeftovers(InboxRow row) {
+        return ask("discardsLeftovers", row, String.valueOf(row.event()));
+    }
+
+    private boolean ask(String question, InboxRow row, Object about) {
+        return access.call(question, row.lane().channel(), row.lane().tenant(), about)
                 .as(Boolean.class);
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.flowable.eventsubscription.api.EventSubscription;
 
 /**
- * Compares the keys of one run's waits with those of the messages that {@code allowLeftover} names, as evidence for
+ * Compares the keys of one run's waits with those of the messages that may be left over, as evidence for
  * {@link IgnoredMessages}. A look-up and a BPMN message are left out, because their waits have no key.
  */
 final class RunWaits {
@@ -52,11 +52,11 @@ final class RunWaits {
     }
 
     private Stream<Deliveries.Stored> allowed() {
-        return deliveries
-                .all()
-                .filter(stored -> scenario.allowedLeftovers.contains(
-                                stored.row().event())
-                        && !scenario.allowedUndelivered.contains(stored.row().event()));
+        return deliveries.all().filter(stored -> {
+            InboxRow row = stored.row();
+            return (scenario.allowedLeftovers.contains(row.event()) || stage.plugin.discardsLeftovers(row))
+                    && !scenario.allowedUndelivered.contains(row.event());
+        });
     }
 
     /** Returns what the finished run shows. */
