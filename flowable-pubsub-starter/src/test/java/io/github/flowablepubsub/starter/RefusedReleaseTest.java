@@ -69,6 +69,7 @@ class RefusedReleaseTest {
         oldNode = release(
                 ORDER,
                 TestApp.App.class,
+                "--test.cardinality=onePerDefinition",
                 "--flowable.pubsub.model-check.ignore=UNKNOWN_FIELD:order/start.gone,UNKNOWN_FIELD:audit/start");
     }
 
