@@ -21,21 +21,25 @@ import org.slf4j.LoggerFactory;
 /**
  * Publishes a transaction's outbox rows on the thread that has committed it, and gives the rest to the relay. That
  * thread may still hold its connection, so it takes no second one, and leaves the removal of the rows to the relay.
- * Nothing here throws.
  */
-record CallerSends(AbstractEngineConfiguration engine, HeldRows held, OutboxRelay relay) {
+record CallerSends(AbstractEngineConfiguration engine, HeldRows held, OutboxRelay relay, SeparateRows separate) {
 
     private static final Logger log = LoggerFactory.getLogger(Outbox.class);
 
     enum Origin {
-        /** The app's own code, outside any command of Flowable. */
+        /** The app's own code, outside the transaction of any command. */
         APP,
         COMMAND,
         /** One of the plugin's commands, whose thread holds a lane and must not wait for Pub/Sub. */
         DELIVERY
     }
 
-    record Send(long id, PubSubOutboundChannelAdapter channel, PubsubMessage message, Origin origin) {}
+    record Send(
+            long id,
+            PubSubOutboundChannelAdapter channel,
+            OutboxMapper.NewRow row,
+            PubsubMessage message,
+            Origin origin) {}
 
     /** Runs a query on the connection that the thread has, if any. */
     interface Reader {
@@ -73,13 +77,18 @@ record CallerSends(AbstractEngineConfiguration engine, HeldRows held, OutboxRela
         return confirmed;
     }
 
-    /** The query finds out which rows a savepoint has undone, and which must wait behind an older one. */
+    /**
+     * The query finds out which rows a savepoint has undone, and which must wait behind an older one. It also shows
+     * whose lease a long transaction has used up. The relay claims those, because another node may do so too.
+     */
     private boolean publish(List<Send> page, Reader reader, Set<Long> left, List<Long> confirmed) {
         Set<Long> published = held.published();
         Map<Long, Row> rows = Maps.uniqueIndex(reader.read(outbox -> outbox.rows(ids(page), held.node)), Row::id);
         for (Send send : page) {
             Row row = rows.get(send.id());
-            if (row != null && row.own() && (row.previous() == null || published.contains(row.previous()))) {
+            if (row != null
+                    && row.lease() > HeldRows.LEASE_MICROS / 2
+                    && (row.previous() == null || published.contains(row.previous()))) {
                 PublishAttempt attempt = PublishAttempt.of(
                         List.of(row), () -> send.channel().publish(List.of(send.message()), Sender.OUTBOX));
                 left.remove(send.id());
@@ -100,8 +109,9 @@ record CallerSends(AbstractEngineConfiguration engine, HeldRows held, OutboxRela
      * no transaction left to wait for.
      */
     void madeAfterCommit(List<Send> sends) {
-        List<Long> confirmed = committed(
-                sends.stream().filter(send -> send.origin() == Origin.APP).toList(), this::inCurrentTransaction);
+        List<Send> apps =
+                sends.stream().filter(send -> send.origin() == Origin.APP).toList();
+        List<Long> confirmed = committed(apps, this::inCurrentTransaction);
         try {
             // The relay can't see these rows yet.
             Lists.partition(confirmed, OutboxRelay.PAGE)
@@ -115,6 +125,12 @@ record CallerSends(AbstractEngineConfiguration engine, HeldRows held, OutboxRela
         if (confirmed.size() < sends.size()) {
             mayCommitSoon(
                     sends.stream().filter(send -> send.origin() != Origin.APP).toList());
+            if (separate.areNeededAfterCommit()) {
+                Set<Long> published = Set.copyOf(confirmed);
+                apps.stream()
+                        .filter(send -> !published.contains(send.id()))
+                        .forEach(send -> separate.store(send.row(), send.message()));
+            }
         }
     }
 

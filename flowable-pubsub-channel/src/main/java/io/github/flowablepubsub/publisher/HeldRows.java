@@ -1,9 +1,14 @@
 package io.github.flowablepubsub.publisher;
 
+import com.google.pubsub.v1.PubsubMessage;
+import io.github.flowablepubsub.store.OutboxMapper;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 
@@ -25,6 +30,14 @@ final class HeldRows {
 
     /** The rows that Pub/Sub has confirmed, and that are not removed yet. They hold back no later row. */
     private final Set<Long> published = new HashSet<>();
+
+    /** Inserts a row under this node's lease, and returns its id. */
+    long insert(OutboxMapper outbox, OutboxMapper.NewRow row, PubsubMessage message) {
+        byte[] bytes = message.toByteArray();
+        Map<String, Object> key = new HashMap<>();
+        outbox.insert(row, bytes, bytes.length, node, LEASE_MICROS, key);
+        return ((Number) Objects.requireNonNull(key.get("id"))).longValue();
+    }
 
     synchronized void reserve(long id) {
         reserved.add(id);

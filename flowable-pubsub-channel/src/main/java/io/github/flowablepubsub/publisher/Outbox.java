@@ -3,15 +3,13 @@ package io.github.flowablepubsub.publisher;
 import com.google.pubsub.v1.PubsubMessage;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.guard.NestedCommand;
+import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.InboxCommand;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.OutboxMapper;
 import io.github.flowablepubsub.store.transactions.MissingTransactions;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.flowable.common.engine.impl.context.Context;
@@ -21,6 +19,8 @@ import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes an event as a row of the transaction in which it is sent, to be published after the commit. Thread safe. */
 @Internal
@@ -28,6 +28,8 @@ public final class Outbox {
 
     /** A command with a session of its own, which joins the thread's current Spring transaction. */
     static final CommandConfig JOINING = new CommandConfig(false);
+
+    private static final Logger log = LoggerFactory.getLogger(Outbox.class);
 
     private final ProcessEngineConfigurationImpl engine;
     private final boolean isSpringEngine;
@@ -53,7 +55,7 @@ public final class Outbox {
         this.isSpringEngine = MissingTransactions.isSpringEngine(engine);
         this.isInOwnSchema = isInOwnSchema;
         this.relay = new OutboxRelay(transactions, registry, held, new OutboxRetries(engine), sweepInterval);
-        this.callers = new CallerSends(engine, held, relay);
+        this.callers = new CallerSends(engine, held, relay, new SeparateRows(transactions, held, relay));
     }
 
     public synchronized void engineBuilt() {
@@ -80,33 +82,53 @@ public final class Outbox {
         relay.close(timeout);
     }
 
-    /** Returns whether a row of this lane is unpublished, so that the running send job must not overtake it. */
+    /** Returns whether a row of this lane is unpublished, so that a send without a row must not overtake it. */
     boolean hasUnpublished(String lane) {
         CommandContext command = runningCommand();
-        if (command == null) {
-            return false;
-        }
         Set<Long> published = held.published();
-        Long last = InboxSession.of(command).outbox().lastOf(lane);
+        Long last = command == null
+                ? callers.inCurrentTransaction(outbox -> outbox.lastOf(lane))
+                : InboxSession.of(command).outbox().lastOf(lane);
         return last != null && !published.contains(last);
     }
 
-    /** Stores an event. Returns false if there is no transaction that could hold its row. */
+    /** Stores an event. Returns false if it has neither a transaction nor an older event to wait for. */
     boolean add(PubSubOutboundChannelAdapter channel, OutboxMapper.NewRow row, PubsubMessage message) {
         CommandContext running = runningCommand();
-        CallerSends.Origin origin = originOf(running);
         // A step may have begun a transaction of its own. Flowable still stores a send task in the command's.
-        if (isSpringEngine && row.task() == null && SpringSends.canJoin(engine)) {
-            engine.getCommandExecutor().execute(JOINING, command -> {
-                insert(command, channel, row, message, origin);
-                return null;
-            });
-            return true;
-        } else if (running != null && (row.task() != null || !isSpringEngine || !SpringSends.isSuspended())) {
-            insert(running, channel, row, message, origin);
-            return true;
+        boolean followsSpring = isSpringEngine && row.task() == null;
+        if (followsSpring
+                && SpringSends.canJoin(engine)
+                && (running == null || !SpringSends.sharesConnection(running, engine))) {
+            insertJoining(channel, row, message);
+        } else if (running != null && !(followsSpring && SpringSends.isSuspended())) {
+            insert(running, channel, row, message, originOf(running));
+        } else if (!mustQueue(row.lane())) {
+            return false;
+        } else if (isSpringEngine
+                && SpringSends.isCompleting()
+                && !callers.separate().areNeededAfterCommit()) {
+            insertJoining(channel, row, message); // the older row may be visible only on this connection
+        } else {
+            callers.separate().store(row, message);
         }
-        return false;
+        return true;
+    }
+
+    private void insertJoining(PubSubOutboundChannelAdapter channel, OutboxMapper.NewRow row, PubsubMessage message) {
+        engine.getCommandExecutor().execute(JOINING, command -> {
+            insert(command, channel, row, message, CallerSends.Origin.APP);
+            return null;
+        });
+    }
+
+    private boolean mustQueue(@Nullable String lane) {
+        try {
+            return lane != null && hasUnpublished(lane);
+        } catch (RuntimeException e) {
+            log.debug("Can't read the outbox, so the event is published at once: {}", DatabaseFailures.summary(e));
+            return false;
+        }
     }
 
     private void insert(
@@ -115,22 +137,16 @@ public final class Outbox {
             OutboxMapper.NewRow row,
             PubsubMessage message,
             CallerSends.Origin origin) {
-        byte[] bytes = message.toByteArray();
-        Map<String, Object> key = new HashMap<>();
-        InboxSession.of(command).outbox().insert(row, bytes, bytes.length, held.node, HeldRows.LEASE_MICROS, key);
-        long id = ((Number) Objects.requireNonNull(key.get("id"))).longValue();
+        long id = held.insert(InboxSession.of(command).outbox(), row, message);
         held.reserve(id);
-        CommandSends.of(command, callers, isSpringEngine).add(new CallerSends.Send(id, channel, message, origin));
+        CommandSends.of(command, callers, isSpringEngine).add(new CallerSends.Send(id, channel, row, message, origin));
     }
 
     static @Nullable CommandContext runningCommand() {
         return Context.getTransactionContext() == null ? null : Context.getCommandContext();
     }
 
-    private static CallerSends.Origin originOf(@Nullable CommandContext running) {
-        if (running == null) {
-            return CallerSends.Origin.APP;
-        }
+    private static CallerSends.Origin originOf(CommandContext running) {
         return NestedCommand.outermost(running).getCommand() instanceof InboxCommand
                 ? CallerSends.Origin.DELIVERY
                 : CallerSends.Origin.COMMAND;

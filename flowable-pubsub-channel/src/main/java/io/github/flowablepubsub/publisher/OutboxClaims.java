@@ -30,7 +30,7 @@ final class OutboxClaims {
         List<Long> free = offered.stream().filter(id -> !held.contains(id)).toList();
         for (Row row : free.isEmpty() ? List.<Row>of() : outbox.rows(free, held.node)) {
             if (row.previous() != null) {
-                if (row.own()) {
+                if (row.lease() > 0) {
                     blocked.add(row.id());
                 }
             } else if (batches.size() >= requests || left <= 0) {

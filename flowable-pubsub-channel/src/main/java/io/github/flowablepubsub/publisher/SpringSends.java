@@ -1,10 +1,14 @@
 package io.github.flowablepubsub.publisher;
 
 import io.github.flowablepubsub.store.transactions.MissingTransactions;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import org.flowable.common.engine.impl.AbstractEngineConfiguration;
+import org.flowable.common.engine.impl.db.DbSqlSession;
+import org.flowable.common.engine.impl.interceptor.CommandContext;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -29,10 +33,26 @@ final class SpringSends implements TransactionSynchronization {
 
     /** Returns whether the thread has a transaction in which the engine can write. */
     static boolean canJoin(AbstractEngineConfiguration engine) {
-        return hasCallbacks()
-                && TransactionSynchronizationManager.isActualTransactionActive()
-                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
-                && MissingTransactions.joinsSpringsTransactions(engine);
+        return hasCallbacks() && isWritable() && MissingTransactions.joinsSpringsTransactions(engine);
+    }
+
+    /** Returns whether the code runs in an after-completion callback, and can still write on the connection. */
+    static boolean isCompleting() {
+        return !hasCallbacks() && isWritable();
+    }
+
+    private static boolean isWritable() {
+        return TransactionSynchronizationManager.isActualTransactionActive()
+                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+    }
+
+    /** Returns whether the command writes on the connection that a new command would join. Needs {@link #canJoin}. */
+    static boolean sharesConnection(CommandContext command, AbstractEngineConfiguration engine) {
+        Connection connection =
+                command.getSession(DbSqlSession.class).getSqlSession().getConnection();
+        return DataSourceUtils.isConnectionTransactional(
+                DataSourceUtils.getTargetConnection(connection),
+                ((DelegatingDataSource) engine.getDataSource()).getTargetDataSource());
     }
 
     /** Returns whether the code has asked for no transaction, as with {@code NOT_SUPPORTED}. */

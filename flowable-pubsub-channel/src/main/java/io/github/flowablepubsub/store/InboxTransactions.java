@@ -46,6 +46,7 @@ public final class InboxTransactions {
     private final InboxSession.ParkedListener listener;
     private final Consumer<Collection<Lane>> relay;
     private final boolean readCommitted;
+    private final boolean poolAutoCommits;
     private final PoolerMismatch pooler = new PoolerMismatch();
 
     /** Creates a transaction runner that leaves the messages that it wakes to the sweep. */
@@ -74,9 +75,15 @@ public final class InboxTransactions {
             // H2 keeps a changed isolation level for the connection's life, so one connection says nothing about the
             // others.
             this.readCommitted = connection.getTransactionIsolation() == Connection.TRANSACTION_READ_COMMITTED && !h2;
+            this.poolAutoCommits = connection.getAutoCommit();
         } catch (SQLException e) {
             throw new IllegalStateException("Can't ask the database for its transaction isolation", e);
         }
+    }
+
+    /** Returns whether the pool hands out its connections in auto-commit mode. */
+    public boolean poolAutoCommits() {
+        return poolAutoCommits;
     }
 
     /**

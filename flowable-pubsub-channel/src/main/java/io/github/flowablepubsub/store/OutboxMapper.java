@@ -38,6 +38,7 @@ public interface OutboxMapper {
      * A row as one node sees it.
      *
      * @param previous the row before this one in its lane
+     * @param lease what is left of the node's lease; not positive if it has none
      * @param available whether the node may publish the row when its turn has come
      */
     record Row(
@@ -47,7 +48,7 @@ public interface OutboxMapper {
             @Nullable String lane,
             @Nullable Long previous,
             int size,
-            boolean own,
+            long lease,
             boolean available,
             int failures,
             @Nullable Long failedSince) {

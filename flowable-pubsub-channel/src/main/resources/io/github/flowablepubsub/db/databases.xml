@@ -214,6 +214,19 @@
     </sql>
 
     <!--
+        Deletes the rows of a "table" whose ID_ is in the parameter "ids". With "in", MySQL scans a small table despite
+        any hint, and waits for every uncommitted row. The join leaves it one lookup per id.
+    -->
+    <sql id="deleteByIds">
+        delete from ${prefix}${table} where ID_ in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>
+    </sql>
+    <sql id="deleteByIds" databaseId="mysql">
+        delete ${prefix}${table}
+        from (<foreach collection="ids" item="v" separator=" union all ">select cast(#{v} as signed) ID_</foreach>) k
+            straight_join ${prefix}${table} force index (PRIMARY) on ${prefix}${table}.ID_ = k.ID_
+    </sql>
+
+    <!--
         Outer-joins the rows of a "table" that an index finds by the condition "on", under the alias "row". The subquery
         leaves PostgreSQL no join order or method but one lookup per row.
     -->

@@ -14,7 +14,7 @@
 
     <sql id="selectRows">
         <include refid="pubsub.select"/> ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, LANE_, <include refid="previous"/> PREVIOUS_, SIZE_,
-            case when OWNER_ = #{node} then 1 else 0 end OWN_,
+            case when OWNER_ = #{node} then NEXT_ATTEMPT_ - <include refid="pubsub.statementClock"/> else 0 end LEASE_,
             case when <include refid="available"/> then 1 else 0 end AVAILABLE_, FAILURES_, FAILED_SINCE_
         from ${prefix}FLW_PUBSUB_OUTBOX o
     </sql>
@@ -83,7 +83,7 @@
     </update>
 
     <delete id="remove">
-        delete from ${prefix}FLW_PUBSUB_OUTBOX where <include refid="ofIds"/>
+        <include refid="pubsub.deleteByIds"><property name="table" value="FLW_PUBSUB_OUTBOX"/></include>
     </delete>
 
     <update id="fail">

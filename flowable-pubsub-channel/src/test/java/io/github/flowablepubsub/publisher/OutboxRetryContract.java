@@ -19,13 +19,18 @@ import io.github.flowablepubsub.server.FaultyPubSub;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import io.grpc.Status;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.flowable.common.engine.impl.db.DbSqlSession;
 import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
 import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
 import org.flowable.eventregistry.model.EventPayload;
@@ -210,6 +215,73 @@ abstract class OutboxRetryContract {
                 .containsExactly(tuple("a", State.DEAD_LETTERED), tuple("job", State.PENDING));
         node.pubsub.inbox().retrySend(dead.job(), "operator", null);
         assertThat(publishedInTheEnd("mixed")).containsExactly("a", "job");
+    }
+
+    @Test
+    void aSendOutsideATransactionQueuesBehindAFailedSendOfItsKey() {
+        deploy("lone", "{}");
+        pubSub.refuse("lone", Status.PERMISSION_DENIED);
+        sendInOneTransaction(node, "lone", "N-1", List.of("placed"));
+        Sends.Send dead = awaitFirst("lone", State.DEAD_LETTERED);
+        pubSub.heal("lone");
+
+        other.send("lone", event("N-1", "cancelled", ""));
+        other.send("lone", event("N-2", "unrelated", ""));
+
+        assertThat(SynchronousSendTest.published(pubSub.server, "lone")).containsExactly("unrelated");
+        node.pubsub.inbox().retrySend(dead.job(), "operator", null);
+        assertThat(publishedInTheEnd("lone")).containsExactly("unrelated", "placed", "cancelled");
+    }
+
+    /** Without a lease, another node would publish the event too. */
+    @Test
+    void theEventOfALongTransactionIsLeasedAgainBeforeItIsPublished() {
+        deploy("long", "{}");
+        List<Long> leased = new CopyOnWriteArrayList<>();
+        pubSub.loseConfirmations("long", () -> {
+            leased.add(database.count("FLW_PUBSUB_OUTBOX", "CHANNEL_KEY_ = 'long' and NEXT_ATTEMPT_ > 0"));
+            return false;
+        });
+
+        node.engine.getManagementService().executeCommand(command -> {
+            node.send("long", event("G-1", "late", ""));
+            try (Statement sql = command.getSession(DbSqlSession.class)
+                    .getSqlSession()
+                    .getConnection()
+                    .createStatement()) {
+                return sql.executeUpdate("update FLW_PUBSUB_OUTBOX set NEXT_ATTEMPT_ = 0 where CHANNEL_KEY_ = 'long'");
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
+        });
+
+        assertThat(publishedInTheEnd("long")).containsExactly("late");
+        assertThat(leased).containsExactly(1L);
+    }
+
+    /** MySQL would scan the small table to remove many rows, and wait for the uncommitted one. */
+    @Test
+    void anOpenTransactionHoldsUpNoOtherSend() throws SQLException {
+        deploy("open", "{}");
+        List<String> texts = IntStream.range(0, 60).mapToObj(i -> "n" + i).toList();
+        pubSub.refuse("open", Status.PERMISSION_DENIED);
+        sendInOneTransaction(node, "open", "P-1", texts);
+        Sends.Send dead = awaitFirst("open", State.DEAD_LETTERED);
+        pubSub.heal("open");
+
+        try (Connection open = database.source().getConnection();
+                Statement sql = open.createStatement()) {
+            open.setAutoCommit(false);
+            sql.executeUpdate(
+                    """
+                    insert into FLW_PUBSUB_OUTBOX (CHANNEL_KEY_, EVENT_KEY_, MESSAGE_, SIZE_, STATE_, CREATED_AT_, NEXT_ATTEMPT_)
+                    values ('open', 'sent', '', 0, 'PENDING', 0, 0)""");
+
+            node.pubsub.inbox().retrySend(dead.job(), "operator", null);
+
+            assertThat(publishedInTheEnd("open")).isEqualTo(texts);
+            open.rollback();
+        }
     }
 
     @Test

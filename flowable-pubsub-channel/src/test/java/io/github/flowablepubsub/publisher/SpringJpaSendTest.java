@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
+import io.github.flowablepubsub.engine.TestKitAccess;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.server.PubSubServer;
@@ -17,6 +18,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.PostPersist;
 import jakarta.persistence.Transient;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -25,6 +27,10 @@ import org.apache.ibatis.datasource.unpooled.UnpooledDataSource;
 import org.flowable.common.engine.impl.persistence.StrongUuidGenerator;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
+import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
+import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
+import org.flowable.eventregistry.model.EventPayload;
 import org.flowable.eventregistry.spring.SpringEventRegistryEngineConfiguration;
 import org.flowable.eventregistry.spring.configurator.SpringEventRegistryConfigurator;
 import org.flowable.spring.SpringProcessEngineConfiguration;
@@ -39,6 +45,8 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
@@ -72,6 +80,8 @@ class SpringJpaSendTest {
     private final EntityManagerFactory jpa = entities(pool);
     private final JpaTransactionManager manager = new JpaTransactionManager(jpa);
     private final TransactionTemplate transaction = new TransactionTemplate(manager);
+    private final SpringEventRegistryEngineConfiguration events = new SpringEventRegistryEngineConfiguration();
+    private final PubSubEngineConfigurator plugin = new PubSubEngineConfigurator(Node.settings(server.endpoint()));
     private ProcessEngine engine;
 
     @AfterEach
@@ -225,6 +235,95 @@ class SpringJpaSendTest {
         assertThat(server.published("placed")).hasSize(1);
     }
 
+    /** The inner transaction gets Spring's callbacks, but the outer one holds the event's row. */
+    @Test
+    void aStepsSendWithinTheTransactionOfAManagerThatIsNoBeanSharesTheStepsFate() {
+        startEngine(configuration -> configuration.setDataSource(pool));
+        var ledger = new TransactionTemplate(
+                new DataSourceTransactionManager(TestDatabase.H2.create().source()));
+        Consumer<Runnable> step = next -> engine.getManagementService().executeCommand(command -> {
+            ledger.executeWithoutResult(any -> sendThroughRegistry());
+            next.run();
+            return null;
+        });
+
+        assertThatThrownBy(() -> step.accept(() -> {
+                    throw new IllegalStateException("declined");
+                }))
+                .hasMessage("declined");
+        assertThat(server.published("placed")).isEmpty();
+
+        step.accept(() -> {});
+        eventually("an empty outbox", () -> primary.count("FLW_PUBSUB_OUTBOX", "1 = 1") == 0);
+        assertThat(server.published("placed")).hasSize(1);
+    }
+
+    /** A pool without auto-commit rolls back what an after-commit callback has written. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFailedSendOfAnAfterCommitCallbackIsRetried(boolean autoCommit) {
+        TransactionTemplate plain = startEngineWithoutJpa(autoCommit);
+        Runnable sendAfterCommit = () -> plain.executeWithoutResult(
+                any -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        sendThroughRegistry();
+                    }
+                }));
+
+        server.deleteTopic("placed");
+        sendAfterCommit.run();
+        eventually("the failure", () -> primary.count("FLW_PUBSUB_OUTBOX", "STATE_ = 'FAILING'") == 1);
+        server.createTopic("placed");
+        sendAfterCommit.run();
+
+        eventually("an empty outbox", () -> primary.count("FLW_PUBSUB_OUTBOX", "1 = 1") == 0);
+        assertThat(server.published("placed")).hasSize(2);
+    }
+
+    /** The instance and its event's row are committed only when Spring releases the connection. */
+    @Test
+    void aListenersOwnSendFollowsThatOfTheProcessThatItHasStarted() {
+        startEngineWithoutJpa(true)
+                .executeWithoutResult(any ->
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void afterCompletion(int status) {
+                                start("atOnce");
+                                sendThroughRegistry(
+                                        new EventPayloadInstanceImpl(new EventPayload("auftragId", "string"), "A-1"));
+                                // Lets the relay publish whatever it can see.
+                                assertThat(new TestKitAccess(plugin.runtime()).awaitSends(Duration.ofMinutes(1)))
+                                        .isTrue();
+                            }
+                        }));
+
+        assertThat(server.awaitPublished("placed", 2, Duration.ofMinutes(1)))
+                .extracting(message -> message.getData().toStringUtf8().contains("text"))
+                .containsExactly(true, false);
+    }
+
+    private TransactionTemplate startEngineWithoutJpa(boolean autoCommit) {
+        HikariDataSource engines = pool(primary.source());
+        engines.setAutoCommit(autoCommit);
+        beans.getDefaultListableBeanFactory().registerDisposableBean("engines", engines::close);
+        var plain = new DataSourceTransactionManager(engines);
+        startEngine(configuration -> {
+            configuration.setDataSource(engines);
+            configuration.setTransactionManager(plain);
+            configuration.setAsyncFailedJobWaitTime(1);
+            configuration.setAsyncExecutorNumberOfRetries(Integer.MAX_VALUE);
+        });
+        return new TransactionTemplate(plain);
+    }
+
+    private void sendThroughRegistry(EventPayloadInstance... fields) {
+        events.getEventRegistry()
+                .sendEventOutbound(
+                        new EventInstanceImpl("placed", List.of(fields)),
+                        List.of(events.getEventRepositoryService().getChannelModelByKey("placed")));
+    }
+
     private void startEngine(Consumer<SpringProcessEngineConfiguration> database) {
         manager.setDataSource(pool);
         manager.setJpaDialect(new HibernateJpaDialect());
@@ -240,11 +339,10 @@ class SpringJpaSendTest {
         configuration.setIdGenerator(new StrongUuidGenerator());
         configuration.setEngineName("spring-jpa-sends");
         configuration.setAsyncExecutorActivate(true);
-        var events = new SpringEventRegistryEngineConfiguration();
         events.setApplicationContext(beans);
         configuration.setEventRegistryConfigurator(
                 new SpringEventRegistryConfigurator().setEventEngineConfiguration(events));
-        configuration.addConfigurator(new PubSubEngineConfigurator(Node.settings(server.endpoint())));
+        configuration.addConfigurator(plugin);
         engine = configuration.buildProcessEngine();
         configuration.start();
 
