@@ -22,6 +22,10 @@ import java.util.Map;
 import org.flowable.engine.RepositoryService;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.repository.DeploymentBuilder;
+import org.flowable.eventregistry.api.EventRegistry;
+import org.flowable.eventregistry.api.EventRepositoryService;
+import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
+import org.flowable.eventregistry.model.ChannelModel;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -32,6 +36,7 @@ import org.openqa.selenium.By;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.provisioning.UserDetailsManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Tests an operator's tasks in the console's lists. The test shop has two channels, which read the event key from each
@@ -428,6 +433,31 @@ class OperatorTasksTest extends ConsoleFixture {
         browser.textWith("The send was retried");
         open("#/audit");
         sees("retried the send: topic created \\(event orderChanged was dead-lettered\\) SO-3001");
+    }
+
+    /** The manual's statement that drops the send needs its id. */
+    @Test
+    @Order(9)
+    void aFailedSendOfTheAppsCodeIsShownWithItsId_andCanBeRetried() throws IOException {
+        app.getBean(RepositoryService.class)
+                .createDeployment()
+                .addString("courier.channel", CARRIER.replace("carrier", "courier"))
+                .deploy();
+        ChannelModel courier = app.getBean(EventRepositoryService.class).getChannelModelByKey("courier");
+        app.getBean(TransactionTemplate.class).executeWithoutResult(any -> app.getBean(EventRegistry.class)
+                .sendEventOutbound(new EventInstanceImpl("orderChanged", List.of()), List.of(courier)));
+        soon().until(() ->
+                database.update("update FLW_PUBSUB_OUTBOX set STATE_ = 'DEAD_LETTERED' where OWNER_ is null") == 1);
+        open("");
+        press("Unsent: Out of retries");
+        browser.textWith("Dead-lettered orderChanged to courier\\s+Unsent since .*Its id is outbox-\\d+");
+        server.createTopic("courier");
+        press("Retry send");
+        confirm("topic created");
+        browser.textWith("The send was retried");
+        assertThat(server.awaitPublished("courier", 1)).hasSize(1);
+        open("#/audit");
+        sees("retried the send: topic created \\(event orderChanged was dead-lettered\\)");
     }
 
     @Test

@@ -83,6 +83,7 @@ function showSend(send, sender, retry) {
       send.activity ? `At ${send.activityName ?? send.activity}` : "Unsent",
       send.since && [" since ", time(send.since)],
       send.nextAttempt && [". Next attempt at ", time(send.nextAttempt)],
+      failed && send.job.startsWith("outbox-") && [". Its id is ", code(send.job)],
     ),
     send.error && el("p", {}, send.error),
   );
