@@ -98,7 +98,7 @@ class DeadlineRecipeTest {
     }
 
     @Test
-    void aPaymentAfterTheCancellationWaitsAndAlerts() {
+    void aPaymentAfterTheCancellationIsParkedAsALeftoverWhenItsAlertIsDue() {
         startOrders("late", 1);
         makeTimersDue();
         awaitEnd();
@@ -106,9 +106,7 @@ class DeadlineRecipeTest {
         InboxTable.Row payment = inbox.messageInState(pay("late1"), "WAITING");
         inbox.age(payment.messageId(), Duration.ofHours(2));
 
-        until(
-                "the alert",
-                () -> database.count("FLW_PUBSUB_INBOX", "ALARMED_AT_ is not null and ID_ = " + payment.id()) == 1);
+        assertThat(inbox.messageInState(payment.messageId(), "PARKED").reason()).isEqualTo("LEFTOVER");
         assertThat(billing.cancelled()).containsExactly("late1");
         assertThat(billing.booked()).isEmpty();
     }

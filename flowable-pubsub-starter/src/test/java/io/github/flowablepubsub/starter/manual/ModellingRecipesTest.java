@@ -190,9 +190,9 @@ class ModellingRecipesTest {
 
         refund("{'orderId': 'G-1', 'reference': 'F-1'}", "PARKED");
         refund("{'orderId': 'G-1', 'reference': 'F-1', 'amount': 30, 'reason': 'damaged'}", "DONE");
-        runJobs();
         assertThat(runtime.getVariables(order))
                 .containsAllEntriesOf(Map.of("paidAmount", 100L, "refundAmount", 30L, "reason", "damaged"));
+        runJobs();
 
         pay("{'orderId': 'G-1', 'reference': 'P-2', 'amount': 5}", "DONE");
         runJobs();
@@ -365,7 +365,7 @@ class ModellingRecipesTest {
     private String deployGatewayLoop(String moreBranches) {
         String loop =
                 Recipes.changed(WaitingRecipe.GATEWAY.file(), "targetRef=\"refunded\"", "targetRef='paymentOrRefund'");
-        lab.node.deployProcess(Recipes.with(loop, moreBranches));
+        lab.node.deployProcess(Recipes.with(WaitingRecipe.resetBeforeGateway(loop, "amount", "reason"), moreBranches));
         return lab.node
                 .engine
                 .getRepositoryService()

@@ -86,7 +86,24 @@ enum WaitingRecipe {
                     case REPEATED_REQUEST, NUMBERED_REQUEST -> boundaryEvents("awaitReply");
                     case SEND_AND_RECEIVE -> boundaryEvents("orderSubmitted");
                 };
-        return Recipes.with(file(), additions);
+        return Recipes.with(this == GATEWAY ? resetBeforeGateway(file(), "amount") : file(), additions);
+    }
+
+    /** Follows the recipe's step for loops: each path back to the gateway sets these variables to null. */
+    static String resetBeforeGateway(String model, String... variables) {
+        String next = "paymentOrRefund";
+        StringBuilder steps = new StringBuilder();
+        for (String variable : variables) {
+            steps.append(
+                    """
+                    <serviceTask id="reset-%1$s" flowable:expression="${null}" flowable:resultVariable="%1$s"/>
+                    <sequenceFlow sourceRef="reset-%1$s" targetRef="%2$s"/>"""
+                            .formatted(variable, next));
+            next = "reset-" + variable;
+        }
+        String redirected = Recipes.changed(
+                model, "(sourceRef=\"(?:book|credit)\" targetRef=).paymentOrRefund.", "$1'" + next + "'");
+        return Recipes.with(redirected, steps.toString());
     }
 
     /** Takes a new order half-way, and leaves its jobs pending. */
