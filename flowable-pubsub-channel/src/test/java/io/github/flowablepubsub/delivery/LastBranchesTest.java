@@ -140,14 +140,14 @@ class LastBranchesTest {
         "toInstance, withoutInstance, 3"
     })
     void theOrderGoesOn(String firstChannel, String secondChannel, int steps) {
-        assertGoesOn(firstChannel, () -> lab.publish(secondChannel, Bpmn.body("b", "b", "")), steps);
+        assertGoesOn(firstChannel, () -> lab.publishNew(secondChannel, Bpmn.body("b", "b", "")), steps);
     }
 
     @Test
     void theOrderGoesOnIfAMessageToAnotherInstanceEndsItsBranch() {
         Supplier<String> throughAnotherInstance = () -> {
             lab.startOrder("other", "other");
-            return lab.publish("event", Bpmn.body("c", "other", ""));
+            return lab.publishNew("event", Bpmn.body("c", "other", ""));
         };
         assertGoesOn("event", throughAnotherInstance, 3);
     }
@@ -207,7 +207,7 @@ class LastBranchesTest {
                 "<callActivity id=\"call\" calledElement='extended' flowable:inheritVariables='true'/>",
                 Models.userTask("invoice")));
 
-        assertGoesOn("extendedCaller", "event", () -> lab.publish("withoutInstance", Bpmn.body("b", "b", "")), 3);
+        assertGoesOn("extendedCaller", "event", () -> lab.publishNew("withoutInstance", Bpmn.body("b", "b", "")), 3);
     }
 
     @Test
@@ -249,7 +249,7 @@ class LastBranchesTest {
         String next = "<subProcess id='next'>" + Models.chainOf(Models.userTask("pack")) + "</subProcess>";
         lab.node.deployProcess(Models.definitions("movingOn", branches() + next + Bpmn.path("aStep", "next")));
 
-        assertGoesOn("movingOn", "event", () -> lab.publish("withoutInstance", Bpmn.body("b", "b", "")), 2);
+        assertGoesOn("movingOn", "event", () -> lab.publishNew("withoutInstance", Bpmn.body("b", "b", "")), 2);
     }
 
     /** The application's transaction has loaded the scope, and would fail if the delivery had updated it. */
