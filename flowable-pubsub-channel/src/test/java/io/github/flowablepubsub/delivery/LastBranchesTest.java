@@ -157,10 +157,10 @@ class LastBranchesTest {
         String instance = lab.startOrder("caller", "4711");
         lab.startOrder("other", "other");
         barrier.close();
-        String a = lab.publish("event", Bpmn.body("a", "a", ""));
+        String a = lab.publishNew("event", Bpmn.body("a", "a", ""));
         Lab.eventually("the first branch to end", () -> barrier.arrivals() == 1);
         tokenQuery.close();
-        String c = lab.publish(OPERATOR, Bpmn.body("c", "other", instance));
+        String c = lab.publishNew(OPERATOR, Bpmn.body("c", "other", instance));
         var operator = CompletableFuture.supplyAsync(() -> deliverOnSecondNode(c, "c"));
         Lab.eventually("the second branch to end", () -> barrier.arrivals() == 2 || tokenQuery.isReached());
 
@@ -220,7 +220,7 @@ class LastBranchesTest {
         lab.node.deployProcess(Models.definitions("forking", elements));
         String instance = lab.startOrder("forking", "4711");
 
-        lab.inbox.messageInState(lab.publish("withoutInstance", Bpmn.body("b", "b", "")), "DONE");
+        lab.inbox.messageInState(lab.publishNew("withoutInstance", Bpmn.body("b", "b", "")), "DONE");
 
         assertThat(lab.tasks(instance)).isEqualTo(1);
     }
@@ -238,7 +238,7 @@ class LastBranchesTest {
         lab.node.deployProcess(Models.definitions("interrupted", elements));
         String instance = lab.startOrder("interrupted", "4711");
 
-        lab.inbox.messageInState(lab.publish("withoutInstance", Bpmn.body("b", "b", "")), "DONE");
+        lab.inbox.messageInState(lab.publishNew("withoutInstance", Bpmn.body("b", "b", "")), "DONE");
 
         assertThat(lab.node.engine.getRuntimeService().getActiveActivityIds(instance))
                 .containsExactly("refund");
@@ -261,7 +261,7 @@ class LastBranchesTest {
         lab.node.engine.getManagementService().executeCommand(command -> {
             ExecutionEntity token = (ExecutionEntity) tokenAt("b");
             assertThat(token.getParent().getActivityId()).isEqualTo("sub");
-            lab.inbox.messageInState(lab.publish(channel, Bpmn.body("a", "a", "")), "DONE");
+            lab.inbox.messageInState(lab.publishNew(channel, Bpmn.body("a", "a", "")), "DONE");
             runtime().trigger(token.getId());
             return null;
         });
@@ -279,7 +279,7 @@ class LastBranchesTest {
         String instance = lab.startOrder(process, "4711");
         barrier.close();
         // With an earlier message's body, an operator's delivery would be refused as a copy.
-        String a = lab.publish(firstChannel, Bpmn.body("a", "a", instance));
+        String a = lab.publishNew(firstChannel, Bpmn.body("a", "a", instance));
         var operator = CompletableFuture.runAsync(
                 firstChannel.equals(OPERATOR)
                         ? () -> assertThat(deliverOnSecondNode(a, "a")).isInstanceOf(RepairResult.Done.class)
