@@ -4,7 +4,6 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.NewMessage;
-import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.store.MessageStore;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

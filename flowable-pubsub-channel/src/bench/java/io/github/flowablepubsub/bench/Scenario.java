@@ -3,7 +3,6 @@ package io.github.flowablepubsub.bench;
 import com.zaxxer.hikari.HikariDataSource;
 import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubSettings;
-import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.io.IOException;
 import java.sql.SQLException;
