@@ -216,7 +216,7 @@ class DirectOutageTest {
         List<String> replies = Intakes.recordReplies(node().pubsub, consumer().channel());
         String running = publish("slow");
         await(entered);
-        publish("slow");
+        String behind = publish("slow");
         Lab.eventually("in hand", () -> server.stats(SUB).outstanding() == 2);
         MessageIntake intake = Intakes.of(node().pubsub, consumer().channel());
         Thread stop = new Thread(node()::close);
@@ -235,6 +235,12 @@ class DirectOutageTest {
         Lab.eventually("the first one once, the other order, too", () -> tasks() == 2);
         startOrder("slow");
         server.awaitEmpty(SUB, Duration.ofSeconds(60));
+        // It was published before this second instance began.
+        InboxTable.Row leftover = inbox.messageInState(behind, "PARKED");
+        assertThat(leftover.reason()).isEqualTo("LEFTOVER");
+        var operator = node().pubsub.inbox();
+        operator.retry(operator.get(leftover.id()).orElseThrow().seen(), "erika");
+        inbox.messageInState(behind, "DONE");
         assertThat(tasks()).isEqualTo(3);
         assertThat(inbox.rows()).hasSize(3);
     }
