@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.runtime.Execution;
 import org.flowable.engine.runtime.ExecutionQuery;
@@ -25,7 +26,7 @@ final class LookupModel implements ReceiverLookup {
     static final String BEAN = "findReceiver";
 
     private static final String STARTED = "lookup-started";
-    private static final String WAITING = "lookup-waiting";
+    private static final String WAITING = "lookup-waiting-";
 
     private final RuntimeService runtime;
     private final Application application;
@@ -40,19 +41,21 @@ final class LookupModel implements ReceiverLookup {
         node.deployProcess(Models.definitions(
                 STARTED,
                 begin + "<endEvent id=\"end\"/>" + Models.flow("start", "record") + Models.flow("record", "end")));
-        node.deployProcess(Models.definitions(
-                WAITING,
-                Receiver.forEachOrder(begin
-                        + "<receiveTask id=\"wait\"/>"
-                        + Models.flow("start", "wait")
-                        + Models.flow("wait", "record")
-                        + Models.flow("record", "wait"))));
+        String loop = Receiver.forEachOrder(begin
+                + "<receiveTask id=\"wait\"/>"
+                + Models.flow("start", "wait")
+                + Models.flow("wait", "record")
+                + Models.flow("record", "wait"));
+        // With one process for all receivers, billing would count as the next instance of shipping's key.
+        Stream.of(Receiver.values())
+                .filter(receiver -> !receiver.isStartEvent())
+                .forEach(receiver -> node.deployProcess(Models.definitions(WAITING + receiver, loop)));
     }
 
     /** Prepares an instance with one receive task for each of the correlation keys. */
     static ProcessInstanceBuilder instance(RuntimeService runtime, Receiver receiver, List<String> keys) {
         return runtime.createProcessInstanceBuilder()
-                .processDefinitionKey(WAITING)
+                .processDefinitionKey(WAITING + receiver)
                 .businessKey(receiver.name())
                 .transientVariable("orders", keys.stream().map(Tenants::order).toList());
     }
