@@ -83,8 +83,18 @@ class TutorialTest {
         String mistake = tutorial.files
                 .get(PROCESS)
                 .replace("attachedToRef=\"waitForCompletion", "attachedToRef=\"createInvoice");
+        try (Shop shop = new Shop()) {
+            shop.node.deployEvents(tutorial.eventRegistry()).deployProcess(mistake);
+            assertThat(shop.found()).containsExactly("CANCELLED_STEP:createInvoice");
+        }
+        assertThat(Manual.read("docs/tutorial.md"))
+                .contains("`flowable.pubsub.model-check.ignore=CANCELLED_STEP:createInvoice`");
         try (PubSubServer server = PubSubServer.start();
-                Node node = Node.start(TestDatabase.H2.create(), Node.settings(server.endpoint()))) {
+                Node node = Node.start(
+                        TestDatabase.H2.create(),
+                        Node.settings(server.endpoint())
+                                .setModelCheckMode(ModelCheckMode.REFUSE)
+                                .setModelCheckIgnore(List.of("CANCELLED_STEP:createInvoice")))) {
             server.createTopic("orders");
             server.createTopic("invoice-requests");
             server.createSubscription("orders-sub", "orders");
