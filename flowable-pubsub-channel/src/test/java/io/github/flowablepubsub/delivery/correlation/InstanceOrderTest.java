@@ -82,6 +82,8 @@ class InstanceOrderTest {
         orders.resume(cancel);
         // Retried, because a message that is still outstanding may be delivered meanwhile.
         Awaitility.await().pollDelay(Duration.ZERO).ignoreExceptions().untilAsserted(this::deleteInstances);
+        // The next test reuses the business key, which would make its early messages leftovers.
+        lab.node.engine.getHistoryService().createHistoricProcessInstanceQuery().delete();
     }
 
     private void deleteInstances() {
