@@ -164,7 +164,7 @@ abstract class OldestFirstContract {
     private List<String> publish(String topic, String order, String... events) {
         return Stream.of(events)
                 .map(event -> lab.server.publish(
-                        topic, ByteString.copyFromUtf8(Bpmn.body(event, order, "")), Map.of(), order))
+                        topic, ByteString.copyFromUtf8(Bpmn.body(event, order, "")), Models.newEvent(), order))
                 .toList();
     }
 
