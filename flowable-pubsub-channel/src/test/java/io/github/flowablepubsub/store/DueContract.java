@@ -1,12 +1,19 @@
 package io.github.flowablepubsub.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.store.InboxMapper.DueFrom;
 import io.github.flowablepubsub.store.InboxMapper.DueRow;
+import io.github.flowablepubsub.testdb.TestDatabase;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -186,6 +193,30 @@ public interface DueContract {
             InboxRow head = fixture().head(channel, state);
             assertThat(head.expired()).as("it is looked up at least once").isFalse();
             assertThat(head.nextAttempt()).isBeforeOrEqualTo(head.now());
+        }
+    }
+
+    /** MySQL converts the current time through the session's zone, in which one hour of the year comes twice. */
+    @Test
+    default void theManualsRetryIsDueAtOnceInBothPassesOfTheRepeatedHour() throws SQLException {
+        assumeTrue(fixture().database.kind() == TestDatabase.MARIADB, "Other databases store the instant");
+        long row = fixture().stored(fixture().newChannel(), "1", "order", "e");
+        String retry = Manual.block("docs/operations.md", "sql: repair").replace("ID_ = 1", "ID_ = " + row);
+        try (Connection connection = fixture().database.source().getConnection();
+                Statement session = connection.createStatement()) {
+            for (String time : List.of("2026-11-01T04:00:00Z", "2026-11-01T05:00:00Z")) { // 01:30 in St. John's
+                long now = Instant.parse(time).getEpochSecond();
+                session.execute("set timestamp = " + now);
+
+                session.executeUpdate(retry);
+
+                assertThat(fixture()
+                                .inbox
+                                .count("select floor(unix_timestamp(NEXT_ATTEMPT_)) - " + now
+                                        + " from FLW_PUBSUB_INBOX where ID_ = " + row))
+                        .as("seconds late at " + time)
+                        .isZero();
+            }
         }
     }
 }
