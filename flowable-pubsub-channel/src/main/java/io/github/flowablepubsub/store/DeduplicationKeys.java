@@ -11,6 +11,7 @@ import io.github.flowablepubsub.reading.JsonValues;
 import io.github.flowablepubsub.store.InboxMapper.Holder;
 import io.github.flowablepubsub.store.MessageStore.Deduplicated;
 import io.github.flowablepubsub.store.MessageStore.KeyPolicy;
+import io.github.flowablepubsub.support.Micros;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -327,7 +328,7 @@ public final class DeduplicationKeys {
         for (ChannelId channel : channels) {
             for (Holder holder : session.inbox().keyHolders(channel, keys, window)) {
                 NewMessage asking = wanted.get(holder.dedupKey());
-                if (!holder.free()) {
+                if (!holder.free() || (asking != null && heldWhenPublished(channel, holder, asking))) {
                     boolean moves = asking != null && !isOwn(holder, asking) && isEditedToOtherKey(holder);
                     holders.put(moves ? moveToOriginalKey(channel, holder) : holder.dedupKey(), holder);
                 } else if (channel.equals(storing)) {
@@ -338,6 +339,21 @@ public final class DeduplicationKeys {
         if (!free.isEmpty()) {
             session.inbox().releaseKeys(storing, free);
         }
+    }
+
+    /**
+     * Returns whether a key that is free now was held when an old message was published. A duplicate has no row of its
+     * own, so only its key identifies it when a seek replays it.
+     */
+    private boolean heldWhenPublished(ChannelId channel, Holder holder, NewMessage message) {
+        if (holder.rowId() == null) {
+            return false;
+        }
+        long window = TimeUnit.MICROSECONDS.convert(policy.window());
+        long age = session.watermarks().clock() - Micros.of(message.publishedAt());
+        return age > window
+                && session.inbox().keyHolders(channel, List.of(holder.dedupKey()), window + age).stream()
+                        .anyMatch(then -> !then.free());
     }
 
     /**

@@ -101,6 +101,10 @@ public final class InboxSession {
         return session.getCustomMapper(WatermarkMapper.class);
     }
 
+    public ResourceMapper resources() {
+        return session.getCustomMapper(ResourceMapper.class);
+    }
+
     CopyMapper copies() {
         return session.getCustomMapper(CopyMapper.class);
     }

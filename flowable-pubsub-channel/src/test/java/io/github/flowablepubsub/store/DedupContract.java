@@ -11,6 +11,8 @@ import io.github.flowablepubsub.operations.retention.Retention;
 import io.github.flowablepubsub.store.MessageStore.Deduplicated;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,14 +35,13 @@ interface DedupContract {
     InboxFixture fixture();
 
     private static NewMessage message(ChannelId channel, String id, String key, String body) {
+        return message(channel, id, key, body, InboxFixture.NOON);
+    }
+
+    private static NewMessage message(ChannelId channel, String id, String key, String body, OffsetDateTime published) {
         return InboxFixture.keyed(
                 InboxFixture.message(
-                        channel,
-                        id,
-                        "order of " + id,
-                        "event",
-                        InboxFixture.NOON,
-                        body.getBytes(StandardCharsets.UTF_8)),
+                        channel, id, "order of " + id, "event", published, body.getBytes(StandardCharsets.UTF_8)),
                 key);
     }
 
@@ -191,13 +192,17 @@ interface DedupContract {
         fixture()
                 .inbox
                 .sql("delete from FLW_PUBSUB_INBOX where CHANNEL_KEY_ = '" + channel.key() + "' and MESSAGE_ID_ = '4'");
+        assertThat(store(channel, message(channel, "5", "old", "b")).duplicateIds())
+                .as("a replayed duplicate, published while the key was held")
+                .containsExactly("1");
+        OffsetDateTime now = OffsetDateTime.now(ZoneOffset.UTC).withNano(0);
         Deduplicated stored = store(
                 channel,
-                message(channel, "11", "old", "other"),
-                message(channel, "12", "young", "b"),
-                message(channel, "13", "parked", "b"),
-                message(channel, "14", "gone", "other"),
-                message(channel, "15", "old", "other"));
+                message(channel, "11", "old", "other", now),
+                message(channel, "12", "young", "b", now),
+                message(channel, "13", "parked", "b", now),
+                message(channel, "14", "gone", "other", now),
+                message(channel, "15", "old", "other", now));
         assertThat(stored.fresh()).extracting(NewMessage::messageId).containsExactly("11", "14");
         assertThat(stored.duplicateIds()).containsExactly("2", "3", "11");
         assertThat(held(channel)).isEqualTo(4);

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.operations.retention;
 
 import com.google.common.base.Ticker;
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy;
@@ -8,16 +9,18 @@ import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.ArchiveHook;
 import io.github.flowablepubsub.inbox.ChannelId;
-import io.github.flowablepubsub.store.CleanupMapper;
+import io.github.flowablepubsub.store.CleanupMapper.Ages;
 import io.github.flowablepubsub.store.CleanupMapper.Finished;
 import io.github.flowablepubsub.store.CleanupMapper.LockRow;
 import io.github.flowablepubsub.store.HookCalls;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.InstanceLockMapper;
+import io.github.flowablepubsub.store.ResourceMapper;
 import io.github.flowablepubsub.support.Threads;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +30,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Clears the bodies of finished messages, removes their rows, and removes unused lock rows. Each batch is one
@@ -89,15 +93,16 @@ public final class Retention {
         }
         channels.all()
                 .forEach(channel -> policies.put(channel.id(), channel.config().policy()));
-        Set<ChannelId> due = due(policies);
-        policies.forEach((channel, policy) -> {
+        Map<ChannelId, Ages> ages = ages(policies, channels);
+        Set<ChannelId> due = due(ages.values());
+        ages.forEach((channel, age) -> {
             int rows = due.contains(channel) ? BATCH : 0;
             while (rows == BATCH && !Thread.currentThread().isInterrupted()) {
                 long begin = System.nanoTime();
                 rows = step(
                         channel,
-                        policy.retention().payload(),
-                        policy.deduplication().window());
+                        Duration.of(age.withBody(), ChronoUnit.MICROS),
+                        Duration.of(age.cleared(), ChronoUnit.MICROS));
                 Threads.restAsLongAsSince(begin);
             }
             if (lanes) {
@@ -120,23 +125,47 @@ public final class Retention {
         return withRows;
     }
 
+    /** A row outlasts its deduplication window for as long as a seek can replay its message. Its body does not. */
+    private Map<ChannelId, Ages> ages(Map<ChannelId, ChannelPolicy> policies, ChannelRegistry channels) {
+        Map<ChannelId, Duration> replayable = replayable(channels);
+        Map<ChannelId, Ages> ages = new HashMap<>();
+        policies.forEach((channel, policy) -> {
+            Duration window = policy.deduplication().window();
+            Duration body = Comparators.min(window, policy.retention().payload());
+            Duration row = Comparators.max(window, replayable.getOrDefault(channel, Duration.ZERO));
+            ages.put(
+                    channel,
+                    new Ages(channel, TimeUnit.MICROSECONDS.convert(body), TimeUnit.MICROSECONDS.convert(row)));
+        });
+        return ages;
+    }
+
+    /**
+     * Returns for how long Pub/Sub retains the acked messages of each channel. A channel that consumes nothing gets the
+     * longest time, because its rows identify the duplicates of any channel that has taken over its subscription.
+     */
+    private Map<ChannelId, Duration> replayable(ChannelRegistry channels) {
+        List<ResourceMapper.Row> rows = channels.all().isEmpty()
+                ? List.of()
+                : transactions.call(session -> session.resources().all());
+        Map<String, Long> seconds = rows.stream()
+                .collect(Collectors.toMap(ResourceMapper.Row::name, ResourceMapper.Row::retention, Math::max));
+        long longest = seconds.values().stream().reduce(0L, Math::max);
+        Map<ChannelId, Duration> times = new HashMap<>();
+        for (RegisteredChannel channel : channels.all()) {
+            LongStream own = channel.subscriptions().stream().mapToLong(name -> seconds.getOrDefault(name, 0L));
+            times.put(channel.id(), Duration.ofSeconds(own.max().orElse(longest)));
+        }
+        return times;
+    }
+
     /**
      * Returns the channels with rows due for cleanup. Channels are queried in batches, so idle ones cost no extra
      * query.
      */
-    private Set<ChannelId> due(Map<ChannelId, ChannelPolicy> policies) {
-        List<CleanupMapper.Ages> ages = new ArrayList<>();
-        policies.forEach((channel, policy) -> {
-            long window = TimeUnit.MICROSECONDS.convert(policy.deduplication().window());
-            ages.add(new CleanupMapper.Ages(
-                    channel,
-                    Math.min(
-                            window,
-                            TimeUnit.MICROSECONDS.convert(policy.retention().payload())),
-                    window));
-        });
+    private Set<ChannelId> due(Collection<Ages> ages) {
         Set<ChannelId> due = new HashSet<>();
-        Lists.partition(ages, CHANNELS_PER_STATEMENT)
+        Lists.partition(List.copyOf(ages), CHANNELS_PER_STATEMENT)
                 .forEach(some -> due.addAll(
                         transactions.call(session -> session.cleanup().dueForRetention(some))));
         return due;

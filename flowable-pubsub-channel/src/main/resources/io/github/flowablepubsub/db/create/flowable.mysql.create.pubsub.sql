@@ -71,6 +71,15 @@ create table if not exists FLW_PUBSUB_OUTBOX (
     index FLW_PUBSUB_OUTBOX_LANE (LANE_, ID_)
 ) engine=InnoDB default charset=utf8mb4 collate=utf8mb4_bin;
 
+create table if not exists FLW_PUBSUB_RESOURCE (
+    NAME_ varchar(400) not null,
+    EMULATOR_ boolean not null,
+    DATABASE_ varchar(255),
+    PROJECT_ varchar(255),
+    RETENTION_ bigint default 0 not null,
+    primary key (NAME_, EMULATOR_)
+) engine=InnoDB default charset=utf8mb4 collate=utf8mb4_bin;
+
 create table if not exists FLW_PUBSUB_WATERMARK (
     CONSUMER_ varchar(64) not null,
     SUBSCRIPTION_ varchar(1000) not null,

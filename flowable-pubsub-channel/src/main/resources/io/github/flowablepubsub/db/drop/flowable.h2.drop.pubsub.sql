@@ -1,6 +1,7 @@
 drop table if exists FLW_PUBSUB_AUDIT;
 drop table if exists FLW_PUBSUB_PAUSE;
 drop table if exists FLW_PUBSUB_OUTBOX;
+drop table if exists FLW_PUBSUB_RESOURCE;
 drop table if exists FLW_PUBSUB_WATERMARK;
 drop table FLW_PUBSUB_MATCH_KEY;
 drop table FLW_PUBSUB_DEDUP;

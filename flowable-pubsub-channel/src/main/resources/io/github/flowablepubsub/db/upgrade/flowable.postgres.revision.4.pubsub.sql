@@ -22,6 +22,15 @@ create table if not exists FLW_PUBSUB_OUTBOX (
 );
 create index if not exists FLW_PUBSUB_OUTBOX_LANE on FLW_PUBSUB_OUTBOX (LANE_, ID_);
 
+create table if not exists FLW_PUBSUB_RESOURCE (
+    NAME_ varchar(400) not null,
+    EMULATOR_ boolean not null,
+    DATABASE_ varchar(255),
+    PROJECT_ varchar(255),
+    RETENTION_ bigint default 0 not null,
+    primary key (NAME_, EMULATOR_)
+);
+
 create table if not exists FLW_PUBSUB_WATERMARK (
     CONSUMER_ varchar(64) not null,
     SUBSCRIPTION_ varchar(1000) not null,

@@ -20,6 +20,9 @@ public record InboxTables(DataSource database) {
     private static final String JOBS = "ACT_RU_DEADLETTER_JOB where HANDLER_TYPE_ = 'pubsub-parked-message'";
     private static final int DEADLOCK = -1;
 
+    /** The tables in which the running nodes describe themselves. Without the watermarks, timers would be held. */
+    private static final List<String> OF_THE_NODES = List.of(PREFIX + "WATERMARK", PREFIX + "RESOURCE");
+
     /** Describes the rows that a user would miss, as in {@code inbox messages (3)}; empty if there are none. */
     public List<String> contents() {
         List<String> contents = new ArrayList<>();
@@ -89,7 +92,7 @@ public record InboxTables(DataSource database) {
     }
 
     /**
-     * Deletes all rows of the plugin's tables but the watermarks, and the dead-letter jobs of parked messages. Returns
+     * Deletes all rows of the plugin's tables but those about the nodes, and the dead-letter jobs of parked messages. Returns
      * true if there was nothing to delete.
      */
     public boolean deleteAll() {
@@ -114,8 +117,7 @@ public record InboxTables(DataSource database) {
             try {
                 int deleted = 0;
                 for (String table : tables(connection)) {
-                    // The running consumers keep their watermarks. Without them, timers would be held.
-                    if (chosen.test(table) && !table.equalsIgnoreCase(PREFIX + "WATERMARK")) {
+                    if (chosen.test(table) && !OF_THE_NODES.contains(table.toUpperCase(Locale.ROOT))) {
                         deleted += statement.executeUpdate("delete from " + table);
                     }
                 }
