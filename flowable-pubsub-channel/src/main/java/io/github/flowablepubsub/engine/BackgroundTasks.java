@@ -103,6 +103,7 @@ final class BackgroundTasks {
         });
         every(fullSweep, "read the deployed channels", channels::refresh);
         every(fullSweep, "read the channels of other tenants' schemas", channels::reportOtherSchemas);
+        every(fullSweep, fullSweep, "check that commits are durable", node.transactions::checkDurability);
         every(fullSweep, "summarize the log", node.delivery.reporter()::summarize);
         every(fullSweep, "summarize the cancelled jobs", node.cancelledJobs::summarize);
         every(fullSweep, fullSweep, "check the async executor", warnings::checkExecutor);

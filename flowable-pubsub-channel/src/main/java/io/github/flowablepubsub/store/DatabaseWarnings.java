@@ -38,23 +38,15 @@ public final class DatabaseWarnings {
     }
 
     private static Optional<String> durability(String databaseType, Connection connection) throws SQLException {
-        return switch (databaseType) {
-            case "postgres" ->
-                read(connection, "select current_setting('synchronous_commit')")
-                        .filter("off"::equals)
-                        .map(value -> losesCommits("synchronous_commit", value, "on"));
-            case "mysql" ->
-                read(connection, "select @@innodb_flush_log_at_trx_commit")
-                        // MariaDB also has the value 3, which is as durable as 1.
-                        .filter(value -> value.equals("0") || value.equals("2"))
-                        .map(value -> losesCommits("innodb_flush_log_at_trx_commit", value, "1"));
-            default -> Optional.empty();
-        };
-    }
-
-    private static String losesCommits(String setting, String value, String safeValue) {
-        return "The database's " + setting + " is " + value + ", so a crash of the database or its machine can lose"
-                + " acked messages. Set it to " + safeValue + ": see docs/databases.md#failover-and-restore";
+        if (!databaseType.equals("mysql")) {
+            return Optional.empty(); // PostgreSQL's setting can be changed for each transaction
+        }
+        return read(connection, "select @@innodb_flush_log_at_trx_commit")
+                // MariaDB also has the value 3, which is as durable as 1.
+                .filter(value -> value.equals("0") || value.equals("2"))
+                .map(value -> "The database's innodb_flush_log_at_trx_commit is " + value + ", so a crash of the"
+                        + " database or its machine can lose acked messages. Set it to 1: see"
+                        + " docs/databases.md#failover-and-restore");
     }
 
     private static Optional<String> read(Connection connection, String query) throws SQLException {

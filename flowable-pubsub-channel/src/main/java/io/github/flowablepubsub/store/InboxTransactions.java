@@ -5,6 +5,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.support.Causes;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.OffsetDateTime;
@@ -47,7 +48,11 @@ public final class InboxTransactions {
     private final Consumer<Collection<Lane>> relay;
     private final boolean readCommitted;
     private final boolean poolAutoCommits;
+    private final boolean postgres;
     private final PoolerMismatch pooler = new PoolerMismatch();
+
+    /** Whether a connection has had {@code synchronous_commit = off}. It stays set, because others may still have it. */
+    private volatile boolean commitsAsynchronously;
 
     /** Creates a transaction runner that leaves the messages that it wakes to the sweep. */
     public InboxTransactions(
@@ -71,13 +76,36 @@ public final class InboxTransactions {
         this.commandExecutor = commandExecutor;
         this.listener = listener;
         try (Connection connection = dataSource.getConnection()) {
-            boolean h2 = connection.getMetaData().getDatabaseProductName().equals("H2");
+            String product = connection.getMetaData().getDatabaseProductName();
+            boolean h2 = product.equals("H2");
             // H2 keeps a changed isolation level for the connection's life, so one connection says nothing about the
             // others.
             this.readCommitted = connection.getTransactionIsolation() == Connection.TRANSACTION_READ_COMMITTED && !h2;
             this.poolAutoCommits = connection.getAutoCommit();
+            this.postgres = product.equals("PostgreSQL");
+            this.commitsAsynchronously = postgres && hasAsynchronousCommits(connection);
         } catch (SQLException e) {
             throw new IllegalStateException("Can't ask the database for its transaction isolation", e);
+        }
+    }
+
+    /** Notices if PostgreSQL's {@code synchronous_commit} was switched off since the start. */
+    public void checkDurability() {
+        if (postgres && !commitsAsynchronously) {
+            commitsAsynchronously = call(session -> {
+                DbSqlSession sql = Context.getCommandContext().getSession(DbSqlSession.class);
+                return hasAsynchronousCommits(sql.getSqlSession().getConnection());
+            });
+        }
+    }
+
+    /** Unlike a query, {@code show} takes no snapshot, so a transaction that it begins can still change its isolation. */
+    private static boolean hasAsynchronousCommits(Connection connection) {
+        try (Statement statement = connection.createStatement();
+                ResultSet setting = statement.executeQuery("show synchronous_commit")) {
+            return setting.next() && setting.getString(1).equals("off");
+        } catch (SQLException e) {
+            throw new IllegalStateException("Can't ask the database whether its commits are durable", e);
         }
     }
 
@@ -117,6 +145,7 @@ public final class InboxTransactions {
                 EngineMapper.class,
                 ExecutorMapper.class,
                 WatermarkMapper.class,
+                ResourceMapper.class,
                 OutboxMapper.class,
                 ActionMapper.class,
                 InstanceMapper.class,
@@ -236,6 +265,9 @@ public final class InboxTransactions {
 
     private <T> T apply(Function<InboxSession, T> work, DbSqlSession session) {
         readCommitted(session);
+        if (commitsAsynchronously) {
+            commitDurably(session);
+        }
         try {
             return work.apply(new InboxSession(session, listener, relay));
         } catch (FlowableException e) {
@@ -245,6 +277,15 @@ public final class InboxTransactions {
             FlowableException quiet = new FlowableException(String.valueOf(e.getMessage()), e);
             quiet.setLogged(false);
             throw quiet;
+        }
+    }
+
+    /** An ack or a publish may follow the commit. The setting ends with the transaction, so the app's own keep theirs. */
+    private static void commitDurably(DbSqlSession session) {
+        try (Statement statement = session.getSqlSession().getConnection().createStatement()) {
+            statement.execute("set local synchronous_commit = on");
+        } catch (SQLException e) {
+            throw new IllegalStateException("Can't make the commit durable", e);
         }
     }
 

@@ -22,35 +22,34 @@ class DatabaseWarningsTest {
 
     @Test
     @Tag("extended")
-    void aNodeWarnsOnceIfPostgresCommitsAsynchronously() {
+    void aNodeWarnsOnceIfInnoDbDoesNotFlush() {
+        Database database = TestDatabase.MARIADB.create();
+        database.update("set global innodb_flush_log_at_trx_commit = 2");
         try (LogLines log = new LogLines();
-                Lab lab = Lab.start(postgres("off"), Map.of())) {
+                Lab lab = Lab.start(database, Map.of())) {
             lab.channel("orders", "{}");
 
             assertThat(log.all())
-                    .filteredOn(line -> line.contains("synchronous_commit"))
+                    .filteredOn(line -> line.contains("innodb_flush_log_at_trx_commit"))
                     .singleElement()
                     .asString()
                     .startsWith("WARN")
-                    .contains("acked messages", "Set it to on");
+                    .contains("acked messages");
+        } finally {
+            database.update("set global innodb_flush_log_at_trx_commit = 1");
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"on", "local", "remote_apply"})
-    void commitsThatReachTheDiskGetNoWarning(String setting) {
-        assertThat(warnings("postgres", postgres(setting).source())).isEmpty();
     }
 
     @Test
     void aSettingThatCannotBeReadGetsNoWarning() {
-        DataSource refusing = InterceptedDataSource.wrap(postgres("off").source(), call -> {
-            if (call.isStatement("synchronous_commit")) {
-                throw new SQLException("permission denied", "42501");
-            }
-        });
+        DataSource refusing =
+                InterceptedDataSource.wrap(TestDatabase.H2.create().source(), call -> {
+                    if (call.isStatement("innodb_flush_log_at_trx_commit")) {
+                        throw new SQLException("permission denied", "42501");
+                    }
+                });
 
-        assertThat(warnings("postgres", refusing)).isEmpty();
+        assertThat(warnings("mysql", refusing)).isEmpty();
     }
 
     @ParameterizedTest
@@ -78,13 +77,6 @@ class DatabaseWarningsTest {
         } finally {
             database.update("set global innodb_flush_log_at_trx_commit = 1");
         }
-    }
-
-    private static Database postgres(String synchronousCommit) {
-        Database database = TestDatabase.POSTGRES.create();
-        String name = database.strings("select current_database()").get(0);
-        database.update("alter database " + name + " set synchronous_commit = " + synchronousCommit);
-        return database;
     }
 
     private static List<String> warnings(String databaseType, DataSource source) {
