@@ -151,13 +151,16 @@ public final class DeliveryReporter {
         return Objects.requireNonNullElse(change.error(), ErrorText.of(""));
     }
 
-    private static String adviceFor(@Nullable Reason parkedAs) {
+    /** Names the dead-letter job only where moving it retries the message. */
+    private static String adviceFor(@Nullable Reason parkedAs, boolean deadLetterJob) {
+        String byOperator = "in the console, with PubSubInboxService";
         if (parkedAs == Reason.LEFTOVER) {
-            return "Discard it, after a refund if it calls for one. Only if it is meant for a new instance, retry it";
+            return "Discard it, after a refund if it calls for one. Only if it is meant for a new instance, retry it: "
+                    + byOperator;
+        } else if (parkedAs == Reason.DUPLICATE_CONFLICT) {
+            return "Discard it if it is a copy. Only if it is a separate event, retry it: " + byOperator;
         }
-        return parkedAs == Reason.DUPLICATE_CONFLICT
-                ? "Discard it if it is a copy. Only if it is a separate event, retry it"
-                : "Fix the cause, then retry it";
+        return "Fix the cause, then retry it: " + (deadLetterJob ? "move its dead-letter job" : byOperator);
     }
 
     private void log(InboxRow row, RowChange change, boolean deadLetterJob) {
@@ -179,13 +182,12 @@ public final class DeliveryReporter {
             log.debug("Message {} {} ({}): {}", change.state(), reason, row.describe(), detail);
         } else if (change.state() == MessageState.PARKED) {
             log.warn(
-                    "Message parked as {} ({}, attempt {}): {}. {}: {}, or by SQL, see" + " docs/operations.md{}",
+                    "Message parked as {} ({}, attempt {}): {}. {}, or by SQL, see docs/operations.md{}",
                     reason,
                     row.describe(),
                     row.attemptNumber(),
                     detail,
-                    adviceFor(reason),
-                    deadLetterJob ? "move its dead-letter job" : "with PubSubInboxService",
+                    adviceFor(reason, deadLetterJob),
                     framesOfFirstFailure(row, change));
         } else if (change.raisesAlert()) {
             log.warn(

@@ -51,7 +51,7 @@ public record Suspicion(@Nullable Long original, @Nullable Long entry, @Nullable
     /** Returns the error with which the message is parked; null if it may trigger its receivers. */
     public @Nullable ErrorText objection() {
         if (original != null) {
-            return ErrorText.of(resendOf(original) + ". If it is a separate event, retry it. " + OPT_OUT);
+            return ErrorText.of(resendOf(original) + ". " + OPT_OUT);
         }
         return entry == null ? null : realMessageOf(entry);
     }
@@ -61,8 +61,7 @@ public record Suspicion(@Nullable Long original, @Nullable Long entry, @Nullable
     }
 
     static ErrorText realMessageOf(long entry) {
-        return ErrorText.of("It may be the real message for the one that an operator has entered as row " + entry
-                + ". If it is a separate event, retry it");
+        return ErrorText.of("It may be the real message for the one that an operator has entered as row " + entry);
     }
 
     /** Returns {@link Relatives#openInOtherLanes}. */

@@ -145,14 +145,8 @@ class EventsTest {
         Long row = await(InboxEvent.Parked.class, e -> key(e.message()).equals("discarded"))
                 .message()
                 .row();
-        lab.node.engine.getIdentityService().setAuthenticatedUserId("kermit");
-        try {
-            jobs.management()
-                    .deleteDeadLetterJob(
-                            jobs.awaitDeadLetter(Objects.requireNonNull(row)).getId());
-        } finally {
-            lab.node.engine.getIdentityService().setAuthenticatedUserId(null);
-        }
+        var inbox = lab.node.pubsub.inbox();
+        inbox.discard(inbox.get(Objects.requireNonNull(row)).orElseThrow().seen(), "kermit", "a test");
         InboxEvent.Discarded discarded =
                 await(InboxEvent.Discarded.class, e -> e.message().messageId().equals(id));
         assertThat(discarded.by()).isEqualTo("kermit");

@@ -82,7 +82,9 @@ public abstract class CopyRuleContract {
     private void retry(Shop shop, long row, Way way) {
         if (way == Way.API) {
             retryByApi(shop.message(row));
-        } else if (way == Way.SQL) {
+        } else if (way == Way.SQL
+                || "DUPLICATE_CONFLICT".equals(shop.message(row).reason())) {
+            // The job of a conflict retries nothing, and refers to SQL.
             shop.sql("repair", row);
         } else {
             ManagementService jobs = app().engine().getManagementService();

@@ -597,7 +597,7 @@ class ConflictAdviceTest {
         assertThat(new Jobs(lab).deadLetter(copy).getExceptionMessage()).startsWith(order + " DUPLICATE_CONFLICT");
         assertThat(jobReport(copy))
                 .contains("as row " + first + ",", "\"Keep this one\" in the console", "PubSubInboxService.keep")
-                .containsSubsequence("the other was delivered", "delete this job", "Otherwise move this job")
+                .containsSubsequence("the other was delivered", "discard this one", "moving or deleting this job")
                 .doesNotContain("which can still be delivered");
     }
 

@@ -1,7 +1,6 @@
 package io.github.flowablepubsub.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -176,26 +175,18 @@ abstract class DeadLetterJobsContract {
     }
 
     @Test
-    void deletingTheJobDiscardsTheMessageAndRecordsTheUser_inOneTransaction() {
+    void aMessageWhoseJobIsDeletedStaysParked_andGetsAJobThatRetriesIt() {
         InboxTable.Row row = parked("no-buffer", "gone");
-        String job = jobs().deadLetter(row.id()).getId();
-        assertThatThrownBy(() -> jobs().management().executeCommand(context -> {
-                    jobs().management().deleteDeadLetterJob(job);
-                    throw new IllegalStateException("rolled back");
-                }))
-                .hasMessageContaining("rolled back");
+
+        jobs().management().deleteDeadLetterJob(jobs().deadLetter(row.id()).getId());
+
         assertThat(state(row.id())).isEqualTo("PARKED");
-        assertThat(jobs().deadLetter(row.id()).getId()).isEqualTo(job);
-        lab().node.engine.getIdentityService().setAuthenticatedUserId("erika");
-        try {
-            jobs().management().deleteDeadLetterJob(job);
-        } finally {
-            lab().node.engine.getIdentityService().setAuthenticatedUserId(null);
-        }
-        assertThat(lab().inbox.rows("ID_ = " + row.id() + " and FINISHED_BY_ = 'erika' and FINISHED_AT_ is not null"))
-                .extracting(InboxTable.Row::state, InboxTable.Row::reason)
-                .containsExactly(Tuple.tuple("DISCARDED", "NO_MATCH"));
-        assertThat(jobs().count(row.id())).isZero();
+        String instance = lab().startOrder("order-fulfilment", "gone");
+        jobs().management()
+                .moveDeadLetterJobToExecutableJob(
+                        jobs().awaitDeadLetter(row.id()).getId(), 3);
+        lab().inbox.messageInState(row.messageId(), "DONE");
+        assertThat(lab().tasks(instance)).isOne();
     }
 
     @Test

@@ -12,19 +12,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests that discarding a message has the same effects on any node, whether an operator uses the API or deletes the
- * message's dead-letter job.
- */
+/** Tests the effects of discarding a message, on any node. */
 class DiscardTest {
 
     @Test
-    void aCopyIsStillADuplicateAfterTheOriginalsDeadLetterJobWasDeletedAnonymously() {
+    void aCopyIsStillADuplicateAfterAnOperatorHasDiscardedTheOriginal() {
         try (BillingLab lab = new BillingLab()) {
             lab.channel("orders", "{'buffer': {'timeToLive': 'PT0S'}, 'deduplication': {'key': 'attribute:id'}}");
             String body = BillingLab.body("paid", "A-1", "paid");
             InboxMessage parked = lab.message(lab.server.publish("orders", body, Map.of("id", "1")), "PARKED");
-            lab.node.engine.getManagementService().deleteDeadLetterJob(parked.jobId());
+            lab.operator.discard(parked.seen(), "erika", "a mistake");
             lab.start("A-1");
 
             lab.server.publish("orders", body, Map.of("id", "1"));
@@ -41,11 +38,10 @@ class DiscardTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "{'buffer': {'timeToLive': 'PT0S'}, 'parking': {'laterMessages': 'wait'}} | PARKED | false",
-                "{'buffer': {'timeToLive': 'PT0S'}, 'parking': {'laterMessages': 'wait'}} | PARKED | true",
-                "{'order': 'strict'} | WAITING | false"
+                "{'buffer': {'timeToLive': 'PT0S'}, 'parking': {'laterMessages': 'wait'}} | PARKED",
+                "{'order': 'strict'} | WAITING"
             })
-    void aDiscardOnANodeWithoutARelayReleasesHeldBackMessages(String policy, String state, boolean byJob) {
+    void aDiscardOnANodeWithoutARelayReleasesHeldBackMessages(String policy, String state) {
         try (BillingLab lab = new BillingLab()) {
             lab.channel("orders", policy);
             lab.start("A-1");
@@ -57,12 +53,8 @@ class DiscardTest {
             try (Node console = Node.start(
                     lab.database,
                     Node.settings(lab.server.endpoint()).setRelayEnabled(false).setSubscriberEnabled(false))) {
-                if (byJob) {
-                    console.engine.getManagementService().deleteDeadLetterJob(first.jobId());
-                } else {
-                    assertThat(console.pubsub.inbox().discard(first.seen(), "erika", "a mistake"))
-                            .isInstanceOf(RepairResult.Done.class);
-                }
+                assertThat(console.pubsub.inbox().discard(first.seen(), "erika", "a mistake"))
+                        .isInstanceOf(RepairResult.Done.class);
             }
 
             // The discard must reopen the held-back row. Otherwise, only the once-a-minute scan would find it.

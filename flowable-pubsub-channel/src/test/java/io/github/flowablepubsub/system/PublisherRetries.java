@@ -10,11 +10,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.flowable.engine.ManagementService;
+import org.flowable.job.api.Job;
 
 /**
  * Publishes each instalment two or three times with a new message id, as a client does whose confirmations get lost.
  * Some orders start only afterwards. Checks that each instalment is booked once although the channel names no
- * deduplication key, and that the key {@code content} leaves nothing to an operator.
+ * deduplication key, and that the key {@code content} leaves nothing to an operator. Moving or deleting the
+ * dead-letter jobs of the resends changes nothing.
  */
 final class PublisherRetries {
     private static final String EVENT = "orderCompleted";
@@ -86,6 +89,8 @@ final class PublisherRetries {
                 .until(() ->
                         cluster.server.stats(channel).unacked() == 0 && rows("STATE_ in ('OPEN', 'WAITING')") == 0);
 
+        moveOrDeleteAllJobs(channel);
+
         long total = AMOUNTS.stream().mapToLong(Integer::longValue).sum();
         assertThat(instances.values())
                 .as("the sums that were booked on " + channel)
@@ -93,6 +98,23 @@ final class PublisherRetries {
                 .containsOnly(total);
         assertThat(rows("STATE_ = 'PARKED' and REASON_ = 'DUPLICATE_CONFLICT'"))
                 .isEqualTo(dropsCopies ? 0 : publications.size() - ORDERS * AMOUNTS.size());
+    }
+
+    /** Does what a script does that knows nothing of Pub/Sub, and waits until the jobs are back. */
+    private void moveOrDeleteAllJobs(String channel) {
+        ManagementService management = cluster.node(dice.node()).engine.getManagementService();
+        List<Job> jobs =
+                management.createDeadLetterJobQuery().elementId(channel).list();
+        for (Job job : jobs) {
+            if (dice.percent(50)) {
+                management.moveDeadLetterJobToExecutableJob(job.getId(), 3);
+            } else {
+                management.deleteDeadLetterJob(job.getId());
+            }
+        }
+        Cluster.await("each parked message to have its job again")
+                .until(() ->
+                        management.createDeadLetterJobQuery().elementId(channel).count() == jobs.size());
     }
 
     private String start(String order) {

@@ -308,19 +308,16 @@ abstract class OrdersContract
     }
 
     @Test
-    void manuallyParkingOrDeliveringAMessageAndDeletingItsDeadLetterJobAreAudited() {
+    void manuallyParkingDeliveringAndDiscardingAMessageAreAudited() {
         deploy("audit", "{}");
         InboxMessage first = publish("audit", "a-1", "WAITING");
         inbox.park(first.seen(), "erika", "later");
         inbox.deliver(inbox.get(first.id()).orElseThrow().seen(), lab.startOrder("audit", "a-1"), "kermit", "now");
         InboxMessage second = publish("audit", "a-1", "WAITING");
         inbox.park(second.seen(), "erika", "twice");
-        lab.node
-                .engine
-                .getManagementService()
-                .deleteDeadLetterJob(inbox.get(second.id()).orElseThrow().jobId());
+        inbox.discard(inbox.get(second.id()).orElseThrow().seen(), "erika", "a copy");
         assertThat(actions("a-1"))
-                .containsExactly("PARK erika later", "DELIVER kermit now", "PARK erika twice", "DISCARD null null");
+                .containsExactly("PARK erika later", "DELIVER kermit now", "PARK erika twice", "DISCARD erika a copy");
     }
 
     @Test
