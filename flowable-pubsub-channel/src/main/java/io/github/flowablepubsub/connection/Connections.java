@@ -41,18 +41,10 @@ public final class Connections {
         return app.emulatorHost() != null;
     }
 
-    /**
-     * Returns the connection of an inbound channel. Its default credentials may change when another channel is
-     * deployed; see {@link DefaultCredentials}.
-     */
     public PubSubConnection inbound(String channelKey, @Nullable ConnectionSettings settings) {
         return of(channelKey, settings, subscriberEndpoint);
     }
 
-    /**
-     * Returns the connection of an outbound channel. Its default credentials may change when another channel is
-     * deployed; see {@link DefaultCredentials}.
-     */
     public PubSubConnection outbound(String channelKey, @Nullable ConnectionSettings settings) {
         return of(channelKey, settings, publisherEndpoint);
     }

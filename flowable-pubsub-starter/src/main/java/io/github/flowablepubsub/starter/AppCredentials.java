@@ -11,9 +11,10 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -23,6 +24,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** Finds the default credentials for channels that configure none, in the order that docs/deployment.md lists. */
 record AppCredentials(ConfigurableApplicationContext context) {
 
+    private static final Logger log = LoggerFactory.getLogger(AppCredentials.class);
+
     private static final String NO_BEAN = "none";
     private static final String SPRING_CLOUD_GCP_BEAN = "googleCredentials";
     private static final String DEFAULT_SCOPES = "DEFAULT_SCOPES";
@@ -31,12 +34,11 @@ record AppCredentials(ConfigurableApplicationContext context) {
      * The result of looking up the application's Google credentials.
      *
      * @param provider the credentials; null for Application Default Credentials
-     * @param defaults decides which credentials a channel uses if it configures none
      */
     record Found(@Nullable CredentialsProvider provider, DefaultCredentials defaults) {
 
-        Found(CredentialsProvider provider, String source) {
-            this(provider, new DefaultCredentials(source, Map.of()));
+        Found(@Nullable CredentialsProvider provider, String source) {
+            this(provider, new DefaultCredentials(source));
         }
     }
 
@@ -49,21 +51,26 @@ record AppCredentials(ConfigurableApplicationContext context) {
         if (key != null) {
             return new Found(key, forPubSub);
         }
-        Map<String, CredentialsProvider> beans = beanName == null
-                ? BeanFactoryUtils.beansOfTypeIncludingAncestors(context, CredentialsProvider.class)
-                : Map.of();
-        Optional<String> primary =
-                beans.keySet().stream().filter(this::isPrimary).findFirst();
+        List<String> beans = beanName == null
+                ? List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, CredentialsProvider.class))
+                : List.of();
+        Optional<String> primary = beans.stream().filter(this::isPrimary).findFirst();
         if (primary.isPresent()) {
             return bean(primary.get());
         }
-        if (beans.containsKey(SPRING_CLOUD_GCP_BEAN)) {
+        if (beans.contains(SPRING_CLOUD_GCP_BEAN)) {
             return bean(SPRING_CLOUD_GCP_BEAN);
+        }
+        if (!beans.isEmpty()) {
+            log.warn(
+                    "The CredentialsProvider beans {} serve only the channels that name them. Set"
+                            + " flowable.pubsub.credentials-bean to the bean for all other channels, or to none to confirm this",
+                    beans);
         }
         // Read spring.cloud.gcp.credentials.* directly. Spring Cloud GCP creates no bean from these properties if the
         // application has any CredentialsProvider, even one meant for a single channel.
         String general = "spring.cloud.gcp.credentials";
-        return new Found(key(general), new DefaultCredentials(general, beans));
+        return new Found(key(general), general);
     }
 
     private boolean isPrimary(String name) {

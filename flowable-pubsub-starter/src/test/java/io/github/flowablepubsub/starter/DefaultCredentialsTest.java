@@ -23,7 +23,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,31 +98,19 @@ class DefaultCredentialsTest {
     }
 
     @Test
-    @Tag("extended")
-    void credentialsThatOneChannelNamesAreNotUsedByOthers(CapturedOutput log) {
+    void aCredentialsBeanServesOnlyTheChannelThatNamesIt_evenBeforeThatIsDeployed(CapturedOutput log) {
         try (CloudApp app = app(Map.of("partner", CloudApp.provider("partner")))) {
-            app.inbound("theirs", CloudApp.naming("partner"));
             app.outbound("orders", "");
             app.send("orders");
-
             assertThat(google.tokens).containsEntry(ORDERS, "fallback");
+
+            app.inbound("theirs", CloudApp.naming("partner"));
+
             awaitToken("projects/shop/subscriptions/theirs", "partner");
             awaitToken(CloudApp.SUBSCRIPTION, "fallback");
             assertThat(log)
-                    .contains("Channel theirs authenticates with ${partner}", "is named by a channel: [partner]");
-        }
-    }
-
-    @Test
-    @Tag("extended")
-    void ifAChannelNamesOneOfTwoCredentialsBeansTheOtherBecomesTheDefault(CapturedOutput log) {
-        try (CloudApp app = app(Map.of("partner", CloudApp.provider("partner"), "own", CloudApp.provider("own")))) {
-            awaitToken(CloudApp.SUBSCRIPTION, "fallback");
-            assertThat(log)
-                    .contains("several CredentialsProvider beans: [own, partner]", "flowable.pubsub.credentials-bean");
-
-            app.outbound("theirs", CloudApp.naming("partner"));
-            awaitToken(CloudApp.SUBSCRIPTION, "own");
+                    .contains("Channel theirs authenticates with ${partner}")
+                    .contains("CredentialsProvider beans [partner]", "flowable.pubsub.credentials-bean");
         }
     }
 
@@ -135,7 +122,7 @@ class DefaultCredentialsTest {
             awaitToken(CloudApp.SUBSCRIPTION, "own");
 
             AppCredentials credentials = new AppCredentials(app.context());
-            assertThat(credentials.find("none").defaults().candidates()).isEmpty();
+            assertThat(credentials.find("none").defaults().source()).isEqualTo("spring.cloud.gcp.credentials");
             assertThatThrownBy(() -> credentials.find("typo")).hasMessageContaining("credentials-bean is typo");
         }
     }

@@ -53,6 +53,7 @@ class GoogleCloudTest {
         google = new TlsPubSub(certificate);
         app = CloudApp.start(
                 Map.of("general", CloudApp.provider("general-token"), "plain", CloudApp.token("plain-token")),
+                "flowable.pubsub.credentials-bean=general",
                 "flowable.pubsub.project-id=shop",
                 "flowable.pubsub.endpoint=" + google.endpoint());
         app.outbound("orders", "");

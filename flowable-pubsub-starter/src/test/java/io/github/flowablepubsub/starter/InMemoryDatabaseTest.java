@@ -69,6 +69,7 @@ class InMemoryDatabaseTest {
     private static CloudApp start(TlsPubSub google, String database) {
         return CloudApp.start(
                 Map.of("general", CloudApp.provider("token")),
+                "flowable.pubsub.credentials-bean=general",
                 "flowable.pubsub.project-id=shop",
                 "flowable.pubsub.endpoint=" + google.endpoint(),
                 "spring.datasource.url=" + database);
