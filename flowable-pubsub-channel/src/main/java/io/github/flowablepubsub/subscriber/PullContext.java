@@ -3,6 +3,7 @@ package io.github.flowablepubsub.subscriber;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.connection.Connections;
 import io.github.flowablepubsub.connection.SubscriberFactory;
+import io.github.flowablepubsub.delivery.correlation.BypassedExtensions;
 import java.time.Duration;
 
 /**
@@ -20,4 +21,5 @@ public record PullContext(
         Duration stopTimeout,
         Duration maxSilence,
         int deliveryThreads,
-        Watermarks watermarks) {}
+        Watermarks watermarks,
+        BypassedExtensions bypassed) {}

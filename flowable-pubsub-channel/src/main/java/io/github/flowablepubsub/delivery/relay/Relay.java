@@ -79,8 +79,8 @@ public final class Relay {
     /**
      * Creates a relay that is not started yet.
      *
-     * @param paused whether a channel is paused; only an optimization, because the query that claims a message enforces
-     *     the pause
+     * @param paused whether this node leaves a channel's lanes alone. The query that claims a message enforces an
+     *     operator's pause too
      * @param wakeUps receives the event subscriptions for which the sweep finds matching messages that are still
      *     {@code WAITING}
      */
@@ -151,7 +151,7 @@ public final class Relay {
      * of a bulk retry is thus left to the sweep, and new messages do not queue behind it. Never blocks.
      */
     public void offerRepaired(Lane lane) {
-        if (isEnabled() && queue.ready(lane.channel()) < MAX_REPAIRED) {
+        if (isEnabled() && !paused.test(lane.channel()) && queue.ready(lane.channel()) < MAX_REPAIRED) {
             queue.offer(lane);
         }
     }

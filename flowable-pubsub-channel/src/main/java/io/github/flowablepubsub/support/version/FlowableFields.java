@@ -11,6 +11,7 @@ import org.apache.ibatis.reflection.SystemMetaObject;
 import org.apache.ibatis.reflection.invoker.Invoker;
 import org.flowable.common.engine.impl.interceptor.Command;
 import org.flowable.engine.impl.cmd.TriggerCmd;
+import org.flowable.eventregistry.impl.DefaultEventRegistry;
 import org.flowable.job.api.Job;
 import org.flowable.job.service.impl.cmd.LockExclusiveJobCmd;
 import org.flowable.variable.service.impl.types.EntityManagerSessionImpl;
@@ -31,6 +32,7 @@ public final class FlowableFields {
         ASYNC("async"),
         HANDLE_TRANSACTIONS("handleTransactions"),
         CLOSE_ENTITY_MANAGER("closeEntityManager"),
+        INBOUND_EVENT_PROCESSOR("inboundEventProcessor"),
         JOB("job");
 
         final String fieldName;
@@ -77,6 +79,11 @@ public final class FlowableFields {
     /** Returns whether closing the session closes its entity manager. */
     public static boolean closesEntityManager(EntityManagerSessionImpl session) {
         return flag(session, Field.CLOSE_ENTITY_MANAGER);
+    }
+
+    /** Returns the processor that Flowable's own event registry uses now, which its configuration may not know. */
+    public static @Nullable Object inboundEventProcessor(DefaultEventRegistry registry) {
+        return fieldsOf(registry).getValue(Field.INBOUND_EVENT_PROCESSOR.fieldName);
     }
 
     /**

@@ -17,11 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.flowable.common.engine.api.constant.ReferenceTypes;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
-import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
-import org.flowable.engine.impl.eventregistry.BpmnEventRegistryEventConsumer;
 import org.flowable.eventregistry.api.InboundEventFilter;
 import org.flowable.eventregistry.api.runtime.EventInstance;
-import org.flowable.eventregistry.impl.DefaultInboundEventProcessor;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -100,25 +97,6 @@ class FlowableParityTest {
             assertThat(unmatched).containsExactly("expires", "dropped");
         } finally {
             registry.setNonMatchingEventConsumer(null);
-        }
-    }
-
-    @Test
-    void startUpWarnsThatACustomBpmnEventConsumerOrInboundEventProcessorIsBypassed() {
-        var engine = (ProcessEngineConfigurationImpl) lab.node.engine.getProcessEngineConfiguration();
-        try (LogLines log = new LogLines()) {
-            lab.node.pubsub.stop();
-            lab.node.pubsub.start();
-            assertThat(log.all()).noneMatch(line -> line.contains("bypass"));
-
-            registry.getEventRegistryEventConsumers()
-                    .put("bpmnEventConsumer", new BpmnEventRegistryEventConsumer(engine) {});
-            registry.setInboundEventProcessor(new DefaultInboundEventProcessor(registry.getEventRegistry()) {});
-            lab.node.pubsub.stop();
-            lab.node.pubsub.start();
-            assertThat(log.all())
-                    .anyMatch(line -> line.matches("WARN.*bypass.*bpmnEventConsumer.*"))
-                    .anyMatch(line -> line.matches("WARN.*bypass.*InboundEventProcessor.*"));
         }
     }
 

@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.github.flowablepubsub.support.version.FlowableFields.Field;
 import java.net.URL;
 import java.util.stream.Stream;
+import org.flowable.eventregistry.api.InboundEventProcessor;
 import org.flowable.job.api.Job;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +84,8 @@ class FlowableFieldsTest {
             case ASYNC -> in(field, boolean.class, BPMN + "TriggerCmd");
             case HANDLE_TRANSACTIONS, CLOSE_ENTITY_MANAGER ->
                 in(field, boolean.class, VARIABLES + "EntityManagerSessionImpl");
+            case INBOUND_EVENT_PROCESSOR ->
+                in(field, InboundEventProcessor.class, "org.flowable.eventregistry.impl.DefaultEventRegistry");
             case JOB -> in(field, Job.class, "org.flowable.job.service.impl.cmd.LockExclusiveJobCmd");
         };
     }
