@@ -6,6 +6,7 @@ import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.StoredDefinition;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.eventregistry.api.EventRepositoryService;
 import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * channels Flowable registers and unregisters. Thread safe.
  *
  * <p>Flowable keeps a definition whose file was renamed or deleted, so two channels may name the same Pub/Sub
- * subscription. The channel that was deployed last consumes the subscription. Messages that the other channel has
- * stored are still delivered.
+ * subscription. The channel that was deployed last consumes the subscription, unless its file was deleted. Messages
+ * that the other channel has stored are still delivered.
  */
 @Internal
 public final class ChannelRegistry {
@@ -78,6 +80,9 @@ public final class ChannelRegistry {
 
     private volatile boolean reconciled;
 
+    /** Null unless a framework deploys the application's files. */
+    private @Nullable DeletedFiles deletedFiles;
+
     /**
      * Creates an empty registry.
      *
@@ -85,6 +90,11 @@ public final class ChannelRegistry {
      */
     public ChannelRegistry(UnaryOperator<String> fullName) {
         this.fullName = fullName;
+    }
+
+    /** Takes effect with the next {@link #reconcile}. */
+    public synchronized void setDeletedFiles(DeletedFiles deletedFiles) {
+        this.deletedFiles = deletedFiles;
     }
 
     public void addListener(Listener listener) {
@@ -183,6 +193,7 @@ public final class ChannelRegistry {
         EventRepositoryService repository = registry.getEventRepositoryService();
         List<StoredDefinition> definitions = DeployedChannels.inbound(registry);
         evictDeleted(registry, definitions);
+        Set<ChannelId> withoutFile = deletedFiles == null ? Set.of() : deletedFiles.among(definitions, repository);
         Map<ChannelId, RegisteredChannel> deployed = new LinkedHashMap<>();
         Map<ChannelId, Set<String>> files = new HashMap<>();
         Map<ChannelId, String> failed = new HashMap<>();
@@ -199,7 +210,10 @@ public final class ChannelRegistry {
                 }
                 Objects.requireNonNull(
                         model.getInboundEventProcessingPipeline(), "Flowable has built no pipeline for it");
-                deployed.put(id, new RegisteredChannel(id, config, ChannelOptions.of(config), model, names(config)));
+                deployed.put(
+                        id,
+                        new RegisteredChannel(
+                                id, config, ChannelOptions.of(config), model, names(config), withoutFile.contains(id)));
             } catch (RuntimeException e) {
                 if (DatabaseFailures.isDatabasesFault(e)) {
                     throw e;
@@ -296,10 +310,12 @@ public final class ChannelRegistry {
         unusable = Map.copyOf(failed);
     }
 
-    /** Assigns each Pub/Sub subscription to the last deployed channel that names it. */
+    /** Assigns each Pub/Sub subscription to the last deployed channel that names it. Those without a file give way. */
     private void update(Map<ChannelId, RegisteredChannel> deployed) {
         Map<String, ChannelId> last = new HashMap<>();
-        deployed.forEach((id, channel) -> channel.subscriptions().forEach(name -> last.put(name, id)));
+        deployed.values().stream()
+                .sorted(Comparator.comparing(channel -> !channel.lacksFile()))
+                .forEach(channel -> channel.subscriptions().forEach(name -> last.put(name, channel.id())));
         deployed.replaceAll((id, channel) -> {
             channel.subscriptions().forEach(name -> warnIfTaken(id, name, last));
             return channel.consuming(channel.subscriptions().stream()
@@ -317,7 +333,7 @@ public final class ChannelRegistry {
         ChannelId owner = last.get(subscription);
         if (!id.equals(owner) && !Objects.equals(owner, owners.get(subscription))) {
             log.warn(
-                    "Channel {} has the same subscription as {}, which was deployed last and consumes it: {}. What {} has"
+                    "Channel {} has the same subscription as {}, which consumes it: {}. What {} has"
                             + " stored is still delivered. If it was renamed or its file deleted, undeploy {}; else take the"
                             + " subscription out of its file, see docs/upgrading.md",
                     id,

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param model Flowable's model of the channel, which holds the inbound pipeline
  * @param subscriptions the full names of the Pub/Sub subscriptions that the channel consumes: all that its file names,
  *     except any that a later deployed channel has taken over
+ * @param lacksFile whether this node leaves the subscriptions to other nodes; see {@link DeletedFiles}
  */
 @Internal
 public record RegisteredChannel(
@@ -23,10 +24,11 @@ public record RegisteredChannel(
         ChannelConfig config,
         ChannelOptions options,
         PubSubInboundChannelModel model,
-        Set<String> subscriptions) {
+        Set<String> subscriptions,
+        boolean lacksFile) {
 
     RegisteredChannel consuming(Set<String> others) {
-        return new RegisteredChannel(id, config, options, model, others);
+        return new RegisteredChannel(id, config, options, model, others, lacksFile);
     }
 
     /** Returns whether the channel is deployed for this tenant or for none, or gives its events a tenant itself. */

@@ -3,7 +3,6 @@ package io.github.flowablepubsub.engine;
 import io.github.flowablepubsub.channel.OtherSchemas;
 import io.github.flowablepubsub.channel.capacity.NodeCapacity;
 import io.github.flowablepubsub.delivery.StuckDelivery;
-import io.github.flowablepubsub.delivery.correlation.BypassedExtensions;
 import io.github.flowablepubsub.delivery.correlation.SubscriptionListener.Change;
 import io.github.flowablepubsub.delivery.correlation.SubscriptionListener.Kind;
 import io.github.flowablepubsub.inbox.ChannelId;
@@ -48,7 +47,6 @@ public final class PubSubRuntime implements EngineLifecycleListener {
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
     private final Components node;
-    private final EventRegistryEngineConfiguration registry;
     private final PubSubPublisher publisher;
     private final Outbox outbox;
     private final SetupWarnings warnings;
@@ -64,7 +62,6 @@ public final class PubSubRuntime implements EngineLifecycleListener {
             PubSubPublisher publisher,
             SetupWarnings warnings) {
         this.node = node;
-        this.registry = registry;
         this.publisher = publisher;
         OtherSchemas schemas = node.otherSchemas;
         this.outbox = new Outbox(
@@ -101,7 +98,6 @@ public final class PubSubRuntime implements EngineLifecycleListener {
             node.modelCheck.checkAtStart();
             BackgroundTasks started = new BackgroundTasks(node.scheduler, node.monitor);
             tasks = started;
-            BypassedExtensions.warn(registry);
             warnings.checkPool(node);
             channels.refreshAtStart();
             node.watermarks.starting();
@@ -226,9 +222,12 @@ public final class PubSubRuntime implements EngineLifecycleListener {
         return node.channels.resting();
     }
 
-    /** Returns the channels that are deployed but can't be used, each mapped to the reason. */
+    /**
+     * Returns the channels that are deployed but can't be used, each mapped to the reason. That includes a channel whose
+     * file was deleted from the application, unless another node consumes it.
+     */
     public Map<ChannelId, String> unusableChannels() {
-        return node.channels.unusable();
+        return node.consumers.unusableChannels();
     }
 
     Components node() {

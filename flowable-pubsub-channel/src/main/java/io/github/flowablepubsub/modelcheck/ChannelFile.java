@@ -40,7 +40,12 @@ public sealed interface ChannelFile {
             return new Inbound(
                     origin,
                     new RegisteredChannel(
-                            id, inbound, ChannelOptions.of(inbound), (PubSubInboundChannelModel) model, Set.of()));
+                            id,
+                            inbound,
+                            ChannelOptions.of(inbound),
+                            (PubSubInboundChannelModel) model,
+                            Set.of(),
+                            false));
         } else if (outbound != null) {
             return new Outbound(origin, outbound);
         }

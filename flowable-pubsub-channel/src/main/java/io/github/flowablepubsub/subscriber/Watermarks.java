@@ -118,6 +118,16 @@ public final class Watermarks {
                 .reduce(Progress.PASSED, Comparators::max);
     }
 
+    /**
+     * Returns whether each of the channel's subscriptions has a consumer on some node, even a paused or failing one. True
+     * until the others' rows have been read. Never blocks.
+     */
+    public boolean hasConsumers(RegisteredChannel channel) {
+        return copy.readAt().equals(Instant.EPOCH)
+                || channel.subscriptions().stream().allMatch(name -> withObsolete(name).consumers().stream()
+                        .anyMatch(seen -> !seen.isGone()));
+    }
+
     private boolean isIgnorant(Instant time) {
         Instant readAt = copy.readAt();
         return phase == Phase.STARTING

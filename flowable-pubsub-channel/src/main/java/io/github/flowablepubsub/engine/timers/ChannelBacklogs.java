@@ -68,7 +68,10 @@ public final class ChannelBacklogs {
         private Optional<Cause> cause(RegisteredChannel channel, Instant due) {
             if (channel.subscriptions().isEmpty()) {
                 return Optional.empty(); // it brings nothing, even if it was paused before it was renamed
-            } else if (isPaused(channel)) {
+            }
+            // Nobody will resume a channel that was paused and then deleted.
+            boolean isDeleted = channel.lacksFile() && !watermarks.hasConsumers(channel);
+            if (!isDeleted && isPaused(channel)) {
                 return Optional.of(Cause.PAUSE);
             }
             return switch (watermarks.progress(channel, due)) {

@@ -114,7 +114,10 @@ record ChannelResource(PubSubInboxService service, PubSubEngineConfigurator plug
         runtime.restingChannels()
                 .forEach((resting, owner) -> channels.add(
                         NotConsumed.of(resting, "RESTING", "Channel " + owner + " consumes its subscription")));
-        runtime.unusableChannels().forEach((broken, why) -> channels.add(NotConsumed.of(broken, "UNUSABLE", why)));
+        runtime.unusableChannels().forEach((broken, why) -> {
+            channels.add(NotConsumed.of(broken, "UNUSABLE", why));
+            others.remove(broken);
+        });
         others.removeAll(runtime.restingChannels().keySet());
         others.forEach(channel -> channels.add(NotConsumed.of(channel, "NOT_CONSUMED", null)));
         // The states are read before the count, so that a count is never older than its state says.

@@ -68,10 +68,10 @@ class FirstDeployTest {
                 var second = testApp.run(database)) {
             startOrder(first, "3");
             completeOrder(second, "1");
-        }
-        try (var restarted = withJar()) {
-            completeOrder(restarted, "2");
-            completeOrder(restarted, "3");
+            try (var restarted = withJar()) {
+                completeOrder(restarted, "2");
+                completeOrder(restarted, "3");
+            }
         }
 
         // Once the channel is deployed, a node without the plugin's jar fails to start. Old nodes would fail like this
