@@ -15,7 +15,8 @@ import org.flowable.eventregistry.model.EventPayload;
  * truncates numbers silently, its XML serializer fails on null and validates nothing, and both format values with
  * {@code toString()}.
  */
-record ExactSerializer(OutboundEventSerializer stock, boolean xml) implements OutboundEventSerializer {
+record ExactSerializer(OutboundEventSerializer stock, boolean xml, OutboundJson writer)
+        implements OutboundEventSerializer {
 
     /** Matches the characters that XML 1.0 forbids, even when escaped as a character reference. */
     private static final Pattern NOT_XML = Pattern.compile("[\\x00-\\x08\\x0B\\x0C\\x0E-\\x1F\\uFFFE\\uFFFF]");
@@ -28,7 +29,7 @@ record ExactSerializer(OutboundEventSerializer stock, boolean xml) implements Ou
 
     @Override
     public String serialize(EventInstance event) {
-        OutboundValues values = new OutboundValues(event.getEventKey());
+        OutboundValues values = new OutboundValues(event.getEventKey(), writer);
         List<EventPayloadInstance> fields = new ArrayList<>();
         for (EventPayloadInstance field : event.getPayloadInstances()) {
             EventPayload definition = field.getEventPayloadDefinition();

@@ -12,32 +12,48 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.ser.BeanSerializerFactory;
 import com.fasterxml.jackson.databind.ser.Serializers;
+import com.google.common.base.Suppliers;
+import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.reading.FlowableJson;
 import java.io.IOException;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the maps and collections of outbound events as JSON. Jackson 2 does the work, and this class adds the values
- * that a field takes but Jackson 2 does not know: Flowable 8's JSON trees, times and suppliers.
+ * that a field takes but Jackson 2 does not know: Flowable 8's JSON trees, times and suppliers. Thread safe.
  */
-final class OutboundJson {
+@Internal
+public final class OutboundJson {
 
     /** Flowable has variable types for both libraries. */
     private static final Set<String> TIME_PACKAGES = Set.of("java.time", "org.joda.time");
 
-    private static final ObjectMapper MAPPER = new ObjectMapper()
-            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-            .setAnnotationIntrospector(new Jackson3Warnings())
-            .setSerializerFactory(BeanSerializerFactory.instance
-                    .withAdditionalSerializers(new Values())
-                    .withAdditionalKeySerializers(new Keys()));
+    private final Supplier<ObjectMapper> mapper;
 
-    private OutboundJson() {}
+    /** Creates the writer for the events of this registry's app. */
+    public OutboundJson(EventRegistryEngineConfiguration registry) {
+        mapper = Suppliers.memoize(() -> new ObjectMapper()
+                .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+                .setAnnotationIntrospector(new AppSerialization(new AppMappers(registry)))
+                .setSerializerFactory(BeanSerializerFactory.instance
+                        .withAdditionalSerializers(new Values())
+                        .withAdditionalKeySerializers(new Keys())));
+    }
 
-    static String write(Object value) throws JsonProcessingException {
-        return MAPPER.writeValueAsString(value);
+    String write(Object value) throws JsonProcessingException {
+        return mapper.get().writeValueAsString(value);
+    }
+
+    /** Returns whether the manual says how a type is sent, whatever the app's mapper does with it. */
+    static boolean hasFixedForm(Class<?> type) {
+        return type.isArray()
+                || TIME_PACKAGES.contains(type.getPackageName())
+                || type.getName().startsWith("java.")
+                || type.isPrimitive()
+                || AppMappers.isOfJackson(type.getName());
     }
 
     private static final class Values extends Serializers.Base {

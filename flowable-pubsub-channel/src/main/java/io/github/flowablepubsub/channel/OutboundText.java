@@ -61,12 +61,13 @@ public final class OutboundText {
      * Formats the value of a Pub/Sub attribute. If the event declares a header field with the attribute's name, the
      * value must fit that field's type.
      */
-    public static String ofHeader(EventInstance event, String name, Object value) {
+    public static String ofHeader(EventInstance event, String name, Object value, OutboundJson writer) {
         Object zoned = name.equals("ce-time") ? ofCloudEventTime(value) : value;
         return event.getHeaderInstances().stream()
                 .filter(header -> header.getDefinitionName().equals(name))
                 .findFirst()
-                .map(header -> new OutboundValues(event.getEventKey()).text(header.getEventPayloadDefinition(), zoned))
+                .map(header ->
+                        new OutboundValues(event.getEventKey(), writer).text(header.getEventPayloadDefinition(), zoned))
                 .orElseGet(() -> of(zoned));
     }
 

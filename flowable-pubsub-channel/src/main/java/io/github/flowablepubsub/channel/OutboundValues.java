@@ -4,9 +4,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.google.protobuf.ByteString;
+import io.github.flowablepubsub.channel.AppSerialization.NotAppliedException;
 import io.github.flowablepubsub.reading.FieldTypes;
 import io.github.flowablepubsub.reading.FlowableJson;
 import io.github.flowablepubsub.reading.UnreadableException;
+import io.github.flowablepubsub.support.Causes;
 import java.nio.Buffer;
 import java.util.Collection;
 import java.util.Map;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Converts the values of an outbound event to their fields' declared types. The same rules apply to JSON, XML and
  * Pub/Sub attributes.
  */
-record OutboundValues(String eventKey) {
+record OutboundValues(String eventKey, OutboundJson writer) {
 
     /**
      * Returns the type that a field is sent as. A type that Flowable does not know is sent as text, and is received as
@@ -84,7 +86,7 @@ record OutboundValues(String eventKey) {
             } else if (value instanceof Supplier<?> supplier) {
                 return json(field, supplier.get());
             } else if (value instanceof Map || value instanceof Collection) {
-                return FlowableJson.parse(OutboundJson.write(value));
+                return FlowableJson.parse(writer.write(value));
             } else if (value instanceof String
                     || value instanceof Number
                     || value instanceof Boolean
@@ -99,7 +101,12 @@ record OutboundValues(String eventKey) {
                     field,
                     "contains a " + nested + ", which can't be written as JSON; replace it with text, a map, a record"
                             + " or a bean with getters");
-        } catch (UnreadableException | JsonProcessingException quotesTheValue) {
+        } catch (UnreadableException | JsonProcessingException | NotAppliedException e) {
+            for (Throwable cause : Causes.chain(e)) {
+                if (cause instanceof NotAppliedException) { // any other text may quote the value
+                    throw failure(field, String.valueOf(cause.getMessage()));
+                }
+            }
             return null;
         }
     }

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.eventregistry.api.OutboundEventProcessingPipeline;
 import org.flowable.eventregistry.impl.pipeline.DefaultOutboundEventProcessingPipeline;
+import org.flowable.eventregistry.impl.util.CommandContextUtil;
 import org.flowable.eventregistry.model.OutboundChannelModel;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,9 @@ public class PubSubOutboundChannelModel extends OutboundChannelModel implements 
                 && config.usesStockSerializer()
                 && pipeline instanceof DefaultOutboundEventProcessingPipeline stock) {
             stock.setOutboundEventSerializer(new ExactSerializer(
-                    stock.getOutboundEventSerializer(), config.serializerType().equals("xml")));
+                    stock.getOutboundEventSerializer(),
+                    config.serializerType().equals("xml"),
+                    new OutboundJson(CommandContextUtil.getEventRegistryConfiguration())));
         }
         super.setOutboundEventProcessingPipeline(pipeline);
     }

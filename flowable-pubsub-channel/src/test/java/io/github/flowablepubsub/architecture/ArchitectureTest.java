@@ -116,10 +116,10 @@ class ArchitectureTest {
 
     /** Spring is optional. These classes are loaded only for an engine that Spring manages. */
     @Test
-    void onlyTheClassesOfSpringsTransactionsDependOnSpring() {
+    void onlyTheClassesOfSpringsTransactionsAndMappersDependOnSpring() {
         assertThat(Stream.concat(classesThatUse("org.springframework"), classesThatUse("org.flowable.common.spring"))
                         .map(JavaClass::getSimpleName))
-                .containsOnly("SpringTransaction", "ChainedTransaction", "SpringSends");
+                .containsOnly("SpringTransaction", "ChainedTransaction", "SpringSends", "SpringMappers");
     }
 
     private static String layer(String packageName) {
