@@ -49,6 +49,8 @@ public final class DefinitionFiles {
 
     private static final int MAX_CHANNEL_MB = 4;
 
+    private static final List<String> FIELD_LISTS = List.of("payload", "correlationParameters");
+
     private DefinitionFiles() {}
 
     /**
@@ -132,13 +134,14 @@ public final class DefinitionFiles {
             return;
         }
         Optional<String> repeated = event || isPubSub(json) ? RepeatedMembers.problem(text) : Optional.empty();
-        if (repeated.isPresent()) {
+        Optional<String> ignored = repeated.or(() -> event ? fieldsOutsideArray(json) : Optional.empty());
+        if (ignored.isPresent()) {
             // An application may deploy its unchanged files at each start, or go back to its previous release.
             Kind kind = event ? Kind.EVENT : Kind.CHANNEL;
             if (!StoredEvents.hasVersion(registry, kind, json.path("key").asText(), tenantId, file)) {
-                throw new FlowableIllegalArgumentException(name + " " + repeated.get());
+                throw new FlowableIllegalArgumentException(name + " " + ignored.get());
             }
-            log.warn("{} {}", name, repeated.get());
+            log.warn("{} {}", name, ignored.get());
         }
         if (event) {
             checkEvent(name, text, json, events);
@@ -171,19 +174,31 @@ public final class DefinitionFiles {
         return channel.path("type").asText().equals(PubSubInboundChannelModel.TYPE);
     }
 
+    /** Finds the fields that Flowable ignores because they are in no array. An empty object or text has none. */
+    private static Optional<String> fieldsOutsideArray(JsonNode event) {
+        return FIELD_LISTS.stream()
+                .filter(list -> {
+                    JsonNode fields = event.path(list);
+                    return fields.isObject()
+                            ? !fields.isEmpty()
+                            : !fields.asText("").isBlank();
+                })
+                .findFirst()
+                .map(list -> "loses fields, because " + list + " is not an array. Write them in [ ], as in"
+                        + " [{\"name\": \"orderId\", \"type\": \"string\"}]");
+    }
+
     private static void checkEvent(String file, String text, JsonNode json, EventJsonConverter flowable) {
         if (!json.hasNonNull("key")) {
             throw new FlowableIllegalArgumentException(file + " has no key; it must be a JSON object with a \"key\"");
         }
         requireAccepted(file, () -> flowable.convertToEventModel(text), "");
-        for (String list : List.of("payload", "correlationParameters")) {
+        for (String list : FIELD_LISTS) {
             JsonNode fields = json.path(list);
             if (fields.isArray()
                     && Streams.stream(fields)
                             .anyMatch(field -> !field.path("name").isTextual())) {
                 log.warn("{} has a field without a name in {}, which is ignored. Give it a \"name\"", file, list);
-            } else if (!fields.isArray() && !fields.isMissingNode() && !fields.isNull()) {
-                log.warn("{}: {} is not an array, so its fields are ignored. Write them in [ ]", file, list);
             }
         }
     }

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each deployed file is read correctly, or is refused with an error that names the file and the cause. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -53,6 +54,9 @@ class SavedFilesTest {
                     """
             a.event | UTF-8 | `` | is empty
             a.event | UTF-8 | [{'key': 'a'}] | has no key
+            a.event | UTF-8 | {'key': 'a', 'payload': {'name': 'id'}} | payload is not an array
+            a.event | UTF-8 | {'key': 'a', 'payload': {'id': 'string'}} | payload is not an array
+            a.event | UTF-8 | {'key': 'a', 'correlationParameters': 'id'} | correlationParameters is not an array
             a.event | windows-1252 | {'key': 'größe'} | is not valid UTF-8; save it as UTF-8
             a.event | Shift_JIS | {'key': '東京'} | is not valid UTF-8; save it as UTF-8
             a.channel | windows-1250 | {'key': 'Łódź'} | is not valid UTF-8; save it as UTF-8
@@ -100,6 +104,37 @@ class SavedFilesTest {
         return lab.registry.getEventRepositoryService().getEventModelByKey(event).getPayload().stream()
                 .map(EventPayload::getName)
                 .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[]", "{}", "null", "''"})
+    void anEventFileMayHaveNoFields(String payload) {
+        deploy("none.event", json("{'key': 'none', 'payload': " + payload + "}").getBytes(UTF_8));
+
+        assertThat(storedFields("none")).isEmpty();
+    }
+
+    @Test
+    void aStoredEventFileWhosePayloadIsNoArrayStillOpens_andMayBeDeployedAgainUnlessItIsEdited() {
+        String stored = json("{'key': 'old', 'payload': {'name': 'id'}}");
+        String deployment = deploy("old.event", json("{'key': 'old'}").getBytes(UTF_8));
+        lab.registry.getCommandExecutor().execute(command -> {
+            var resources = lab.registry.getResourceEntityManager();
+            resources.findResourcesByDeploymentId(deployment).forEach(resources::delete);
+            var file = resources.create();
+            file.setName("old.event");
+            file.setDeploymentId(deployment);
+            file.setBytes(stored.getBytes(UTF_8));
+            resources.insert(file);
+            return null;
+        });
+        assertThat(storedFields("old")).isEmpty();
+        deploy("old.event", stored.getBytes(UTF_8));
+
+        assertThatThrownBy(() -> deploy("old.event", stored.replace("id", "no").getBytes(UTF_8)))
+                .hasMessageContaining("Write them in [ ]");
+        deploy("old.event", json("{'key': 'old', 'payload': [{'name': 'no'}]}").getBytes(UTF_8));
+        assertThat(storedFields("old")).containsExactly("no");
     }
 
     @Test
