@@ -43,6 +43,9 @@ final class BoundedXPath {
 
     private static final int ELEMENTS_PER_FURTHER_SECOND = 20_000;
 
+    /** Reading the processor time costs many times as much as a visit. */
+    private static final int VISITS_PER_TIME_CHECK = 64;
+
     /** The JDK indexes elements by name, at a cost that grows with the square of their number. */
     private static final int MAX_OF_ONE_NAME = 250_000;
 
@@ -65,8 +68,10 @@ final class BoundedXPath {
     private final Map<String, Integer> elementsByName = new HashMap<>();
     private final long startedAt = System.nanoTime();
     private final long processorTimeAtStart = processorTime();
-    private long visitsLeft = MAX_VISITS;
-    private long allowedNanos = TimeUnit.SECONDS.toNanos(MAX_SECONDS);
+    private final @Nullable QuickRead quick = QuickRead.current();
+    private long visits;
+    private long allowedVisits = MAX_VISITS;
+    private long allowedNanos = quick == null ? TimeUnit.SECONDS.toNanos(MAX_SECONDS) : quick.allowedNanos();
     private @Nullable UnreadableException refusal;
 
     private BoundedXPath(Document document, String expression) {
@@ -99,6 +104,10 @@ final class BoundedXPath {
                     ? refusal
                     : new UnreadableException(
                             "XPath " + expression + " can't be evaluated; fix it in the channel file", e);
+        } finally {
+            if (quick != null) {
+                quick.spend(processorTime() - processorTimeAtStart);
+            }
         }
     }
 
@@ -135,14 +144,16 @@ final class BoundedXPath {
     }
 
     private void countVisit() {
-        if (--visitsLeft < 0) {
+        if (++visits > allowedVisits) {
             throw refuse("exceeds the limit of " + MAX_VISITS + " visits of nodes, plus " + MORE_VISITS_PER_ELEMENT
                     + " per element, because it passes over a list again for each item. In the channel file, put"
                     + " the list in parentheses before a position, as in (/o/line)[last() - 1]/n, and use no path"
                     + " in a predicate that leaves the item");
         }
         // Processor time decides, so that a busy node parks nothing. The clock is cheaper to read.
-        if (System.nanoTime() - startedAt > allowedNanos && processorTime() - processorTimeAtStart > allowedNanos) {
+        if (visits % VISITS_PER_TIME_CHECK == 0
+                && System.nanoTime() - startedAt > allowedNanos
+                && processorTime() - processorTimeAtStart > allowedNanos) {
             throw refuse("exceeds the limit of " + MAX_SECONDS + " seconds of processor time, plus one per "
                     + ELEMENTS_PER_FURTHER_SECOND + " elements. In the channel file, select a list directly, as in"
                     + " /o/line/n, and go to siblings or ancestors only from a single item");
@@ -156,8 +167,9 @@ final class BoundedXPath {
     }
 
     private void countElement(Element element) {
-        visitsLeft += MORE_VISITS_PER_ELEMENT;
-        allowedNanos += TimeUnit.SECONDS.toNanos(1) / ELEMENTS_PER_FURTHER_SECOND;
+        allowedVisits += MORE_VISITS_PER_ELEMENT;
+        allowedNanos +=
+                quick == null ? TimeUnit.SECONDS.toNanos(1) / ELEMENTS_PER_FURTHER_SECOND : QuickRead.NANOS_PER_ELEMENT;
         if (elementsByName.merge(element.getNodeName(), 1, Integer::sum) > MAX_OF_ONE_NAME) {
             throw refuse("exceeds the limit of " + MAX_OF_ONE_NAME + " elements with one name. In the channel file,"
                     + " use a path of plain steps such as /o/line/n, and let the process count or add the values");
