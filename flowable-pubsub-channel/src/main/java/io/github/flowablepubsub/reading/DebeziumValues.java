@@ -1,9 +1,13 @@
 package io.github.flowablepubsub.reading;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.math.BigInteger;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +24,24 @@ final class DebeziumValues {
     static final String PLACEHOLDER_AND_FIX = "Debezium's " + UNAVAILABLE + " in place of a large value that the update"
             + " has not changed. For later messages, set the table's REPLICA IDENTITY to FULL";
 
-    /** Debezium's placeholder for an unchanged column value: as text, and in Base64 for a binary column. */
-    private static final Set<String> PLACEHOLDERS = Set.of(UNAVAILABLE, "X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ==");
+    /**
+     * Debezium's placeholder for an unchanged column value: as text, in Base64 for a binary column, as the item of a
+     * {@code uuid[]} column, and as the JSON of an {@code hstore} column.
+     */
+    private static final Set<String> PLACEHOLDERS = Set.of(
+            UNAVAILABLE,
+            Base64.getEncoder().encodeToString(UNAVAILABLE.getBytes(UTF_8)),
+            UUID.nameUUIDFromBytes(UNAVAILABLE.getBytes(UTF_8)).toString(),
+            "{\"" + UNAVAILABLE + "\":\"" + UNAVAILABLE + "\"}");
 
-    /** The numbers that stand for PostgreSQL's infinite timestamps. */
-    private static final Set<String> INFINITE_NUMBERS = Set.of("9223372036825200000", "-9223372036832400000");
+    /** The placeholder in an {@code int[]} or {@code bigint[]} column: an array of its bytes. */
+    private static final Object PLACEHOLDER_BYTES = FlowableJson.parse(Arrays.toString(UNAVAILABLE.getBytes(UTF_8)));
+
+    /** The numbers that stand for PostgreSQL's infinite timestamps and dates. */
+    private static final Set<String> INFINITE_NUMBERS =
+            Set.of("9223372036825200000", "-9223372036832400000", "-2147472692", "-2147472691");
+
+    private static final String INFINITY_FIX = "to accept it, declare the field as string";
 
     /** Matches an infinite timestamp as text, or as the date that one of {@link #INFINITE_NUMBERS} is decoded to. */
     private static final Pattern INFINITE_TEXT = Pattern.compile("(?i)-?infinity|[-+]\\d{6,}-\\d\\d-\\d\\d(T.*)?");
@@ -50,19 +67,26 @@ final class DebeziumValues {
 
     /** Returns whether a field's value contains Debezium's placeholder for a column that an update has not changed. */
     static boolean hasPlaceholder(Object value) {
-        return hasText(value, PLACEHOLDERS::contains);
+        Predicate<Object> placeholder = node -> PLACEHOLDER_BYTES.equals(node)
+                || (FlowableJson.unquoted(node) instanceof String text && PLACEHOLDERS.contains(text));
+        return FlowableJson.isNode(value) ? FlowableJson.anyNode(value, placeholder) : placeholder.test(value);
     }
 
     /**
      * Checks a value that a process is about to get.
      *
      * @param location where the value was read; null if it is not from the body
-     * @throws UnreadableException if the value contains the placeholder or an undecoded decimal
+     * @throws UnreadableException if the value contains the placeholder or an undecoded decimal, or is a number that
+     *     stands for infinity
      */
     static void requireColumnValue(String field, Object value, @Nullable Location location, Body body) {
         if (hasPlaceholder(value)) {
             throw new UnreadableException("Field " + field + " has " + PLACEHOLDER_AND_FIX + ". Edit this message to"
                     + " fill in the column's value. If no process needs it, remove the field from the event instead");
+        } else if (value instanceof Number number && isInfinity(number)) {
+            throw new UnreadableException(target -> "Field " + field + " has the number that Debezium sends for"
+                    + " infinity, which is no real time. Edit this message"
+                    + (target.isOperator() ? "" : ", or " + INFINITY_FIX + ", and let the process expect it"));
         } else if (location != null && body instanceof JsonBody json && hasDecimal(value, location, json)) {
             throw new UnreadableException("Field " + field + " has a decimal in Base64, which can't be decoded without"
                     + " a schema. For later messages, set Debezium's " + DECIMAL_MODE + " to string, or"
@@ -92,9 +116,16 @@ final class DebeziumValues {
                         .encodeToString(new BigInteger(Base64.getDecoder().decode(text)).toByteArray()));
     }
 
+    private static boolean isInfinity(Number number) {
+        // The bound spares ordinary numbers the conversion.
+        return Math.abs(number.doubleValue()) > 2e9
+                && Double.isFinite(number.doubleValue())
+                && INFINITE_NUMBERS.contains(FieldTypes.plainDigits(number));
+    }
+
     static boolean hasInfinity(Object value, Location location, JsonBody body) {
         Predicate<String> infinite = INFINITE_TEXT.asMatchPredicate();
-        if ((value instanceof Long || value instanceof String) && INFINITE_NUMBERS.contains(value.toString())) {
+        if (value instanceof String && INFINITE_NUMBERS.contains(value)) {
             return true;
         }
         return body.hasConnectSchema() ? hasText(value, infinite) : hasTextInRow(value, location, infinite);
@@ -113,7 +144,7 @@ final class DebeziumValues {
         if (text != null && hasPlaceholder(text)) {
             return "The text is " + PLACEHOLDER_AND_FIX;
         } else if (text != null && INFINITE_TEXT.matcher(text).matches()) {
-            return "The text stands for infinity; to accept it, declare the field as string";
+            return "The text stands for infinity; " + INFINITY_FIX;
         }
         // A flattened Debezium change event has no "before" or "after" in its paths. For such a path, only a trailing
         // "=" suggests Base64.

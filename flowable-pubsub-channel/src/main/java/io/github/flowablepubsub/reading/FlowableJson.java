@@ -43,7 +43,7 @@ public final class FlowableJson {
     private static final Object FACTORY = factory();
     private static final Constructor<?> OBJECT = constructor(nodeType("ObjectNode"), FACTORY.getClass(), Map.class);
     private static final Constructor<?> ARRAY = constructor(nodeType("ArrayNode"), FACTORY.getClass(), int.class);
-    private static final Method SET = method(nodeType("ObjectNode"), "set", String.class, NODE);
+    private static final Method REPLACE = method(nodeType("ObjectNode"), "replace", String.class, NODE);
     private static final Method ADD = method(nodeType("ArrayNode"), "add", NODE);
     private static final Method AT = method(NODE, "at", String.class);
     private static final Class<?> MISSING = nodeType("MissingNode");
@@ -62,9 +62,20 @@ public final class FlowableJson {
 
     private FlowableJson() {}
 
-    /** Parses JSON text into the engine's tree without rounding numbers. */
+    /** Parses an application's JSON text into the engine's tree, without rounding numbers. */
     public static Object parse(String json) {
-        return new TreeBody(JsonSource.of(json), Limits.NONE).whole();
+        TreeSource source = new TreeSource() {
+            @Override
+            public void accept(TreeVisitor visitor) {
+                JsonSource.of(json).accept(visitor);
+            }
+
+            @Override
+            public boolean lastNameWins() {
+                return true; // as with Jackson, which also writes a type id beside a property of its name
+            }
+        };
+        return new TreeBody(source, Limits.NONE).whole();
     }
 
     /** Returns whether a JSON tree contains a {@code BigDecimal} number that matches the predicate. */
@@ -78,7 +89,11 @@ public final class FlowableJson {
     }
 
     static boolean anyText(Object tree, Predicate<String> matches) {
-        return any(tree, 0, (node, level) -> unquoted(node) instanceof String text && matches.test(text));
+        return anyNode(tree, node -> unquoted(node) instanceof String text && matches.test(text));
+    }
+
+    static boolean anyNode(Object tree, Predicate<Object> matches) {
+        return any(tree, 0, (node, level) -> matches.test(node));
     }
 
     static boolean isTooDeep(Object tree) {
@@ -129,13 +144,17 @@ public final class FlowableJson {
         return create(ARRAY, FACTORY, 0);
     }
 
-    /** Adds a member to an object or, without a name, an element to an array. */
-    static void add(Object parent, @Nullable String name, Object child) {
-        if (name == null) {
-            call(ADD, parent, child);
-        } else {
-            call(SET, parent, name, child);
+    /**
+     * Adds a member to an object or, without a name, an element to an array.
+     *
+     * @return the member that was replaced; usually null
+     */
+    static @Nullable Object add(Object parent, @Nullable String name, Object child) {
+        if (name != null) {
+            return call(REPLACE, parent, name, child);
         }
+        call(ADD, parent, child);
+        return null;
     }
 
     static @Nullable Object at(Object tree, Location location) {

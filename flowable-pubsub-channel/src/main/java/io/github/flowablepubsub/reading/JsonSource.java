@@ -40,14 +40,12 @@ record JsonSource(Parsers parsers) implements TreeSource {
     }
 
     /**
-     * Checks the JSON against the limits for in-memory trees, before a library loads all of it.
+     * Checks the JSON against the limits for in-memory trees, and for repeated members, before a library loads all of it.
      *
      * @param copies how many copies of the tree the library holds at once
      */
     void checkAsTree(Limits limits, int copies) {
-        TreeVisitor counter = new TreeVisitor(limits);
-        accept(counter);
-        limits.checkTreeTokens(copies * counter.tokens());
+        accept(new UniqueNames(limits, tokens -> limits.checkTreeTokens(copies * tokens)));
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.github.flowablepubsub.reading;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.github.flowablepubsub.support.NearMiss;
 import io.github.flowablepubsub.support.Texts;
 import java.util.ArrayList;
@@ -8,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -67,9 +70,13 @@ final class MessagePaths {
     /** The outermost unread member of each normalized name. */
     private final Map<String, Member> outermost = new HashMap<>();
 
+    /** The names that the channel reads, by normalized name. */
+    private final SetMultimap<String, String> readNames = HashMultimap.create();
+
     private final List<@Nullable Node> open = new ArrayList<>();
     private final List<String> openNames = new ArrayList<>();
     private String rootElement = PathTree.ANY;
+    private @Nullable String otherSpelling;
     private int paths;
     private int comparisons;
     private long size;
@@ -78,9 +85,14 @@ final class MessagePaths {
     MessagePaths(List<Source> read, Body body, Set<String> attributes) {
         this.xml = body instanceof XmlBody;
         this.read = read;
-        attributes.stream()
-                .filter(name -> !read.contains(new Source(name, null)))
-                .forEach(name -> unreadAttributes.putIfAbsent(NearMiss.normalize(name), Texts.printable(name)));
+        read.stream().map(Source::attribute).filter(Objects::nonNull).forEach(this::addReadName);
+        for (String name : attributes) {
+            if (!read.contains(new Source(name, null))) {
+                String normalized = NearMiss.normalize(name);
+                noteSpelling(name, normalized);
+                unreadAttributes.putIfAbsent(normalized, Texts.printable(name));
+            }
+        }
         body.list(this);
     }
 
@@ -103,10 +115,32 @@ final class MessagePaths {
     private void markAsRead(Source source) {
         Node node = top;
         for (String step : steps(source)) {
+            addReadName(step);
             node.read = true;
             node = node.children.computeIfAbsent(key(step), any -> new Node());
         }
         node.read = true;
+    }
+
+    private void addReadName(String name) {
+        readNames.put(NearMiss.normalize(name), name);
+    }
+
+    private void noteSpelling(String name, String normalized) {
+        if (readNames.get(normalized).stream().anyMatch(spelling -> !spelling.equals(name))) {
+            otherSpelling = name;
+        }
+    }
+
+    /** Returns a name, anywhere in the message, that is another spelling of one that the channel reads; or null. */
+    @Nullable
+    String otherSpelling() {
+        return otherSpelling;
+    }
+
+    /** Returns whether a name may be shown in an error. */
+    static boolean isIdentifier(String name) {
+        return IDENTIFIER.matcher(name).matches();
     }
 
     private @Nullable Node visit(@Nullable Node parent, @Nullable String name) {
@@ -128,7 +162,8 @@ final class MessagePaths {
                 if (earlier == null || earlier.steps().size() > open.size()) {
                     outermost.put(normalized, new Member(List.copyOf(openNames.subList(1, openNames.size())), node));
                 }
-                if (IDENTIFIER.matcher(name).matches()) {
+                noteSpelling(name, normalized);
+                if (isIdentifier(name) || readNames.containsKey(normalized)) {
                     parent.unread.putIfAbsent(normalized, name);
                 }
             }
@@ -166,8 +201,7 @@ final class MessagePaths {
     Optional<Place> member(String field) {
         return Optional.ofNullable(outermost.get(NearMiss.normalize(field))).map(member -> {
             List<String> shown = new ArrayList<>(member.steps());
-            shown.replaceAll(
-                    name -> name.equals(field) || IDENTIFIER.matcher(name).matches() ? name : PathTree.ANY);
+            shown.replaceAll(name -> name.equals(field) || isIdentifier(name) ? name : PathTree.ANY);
             return new Place("/" + String.join("/", shown), member.node().repeated);
         });
     }
@@ -190,7 +224,7 @@ final class MessagePaths {
     /** Joins the steps to a path. Masks the name of an XML root element if it may be data. */
     String shown(List<String> steps) {
         List<String> shown = new ArrayList<>(steps);
-        if (shown.indexOf(rootElement) == 0 && !IDENTIFIER.matcher(rootElement).matches()) {
+        if (shown.indexOf(rootElement) == 0 && !isIdentifier(rootElement)) {
             shown.set(0, PathTree.ANY);
         }
         return "/" + String.join("/", shown);

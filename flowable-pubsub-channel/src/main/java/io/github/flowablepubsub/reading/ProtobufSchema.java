@@ -187,6 +187,11 @@ final class ProtobufSchema extends TopicSchema {
             }
 
             @Override
+            public boolean lastNameWins() {
+                return true; // Protobuf specifies this for the keys of a map
+            }
+
+            @Override
             public boolean hasOnlyDefaults() {
                 return message.get().getAllFields().isEmpty();
             }

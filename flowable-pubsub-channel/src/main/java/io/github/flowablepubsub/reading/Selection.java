@@ -21,6 +21,9 @@ final class Selection extends TreeVisitor {
         private final Set<String> foundItems = new HashSet<>();
         private int nextIndex;
 
+        /** The name under which the body has the value, which may be an alias; null for an item of an array. */
+        private @Nullable String sentAs;
+
         Value.Origin origin = Value.Origin.SENT;
 
         @Nullable
@@ -53,6 +56,7 @@ final class Selection extends TreeVisitor {
         }
 
         private void clear() {
+            sentAs = null;
             kind = null;
             text = null;
             nextIndex = 0;
@@ -102,7 +106,7 @@ final class Selection extends TreeVisitor {
 
     @Override
     void onBegin(@Nullable String name, Kind kind) {
-        List<Slot> slots = enter(name, kind);
+        List<Slot> slots = enter(name, kind, null);
         treeBytes += TreeBuilder.bytes(name, kind);
         if (slots.isEmpty()) {
             skippedDepth++;
@@ -127,7 +131,7 @@ final class Selection extends TreeVisitor {
     void onScalar(@Nullable String name, Kind kind, Supplier<String> text) {
         treeBytes += TreeBuilder.bytes(name, kind);
         if (skippedDepth == 0) {
-            enter(name, kind).forEach(slot -> slot.text = text.get());
+            enter(name, kind, text).forEach(slot -> slot.text = text.get());
         }
         if (name == null && kind != Kind.NULL) {
             for (Slot parent : parents()) {
@@ -149,7 +153,8 @@ final class Selection extends TreeVisitor {
         }
     }
 
-    private List<Slot> enter(@Nullable String name, Kind kind) {
+    /** Returns the slots that receive a value. {@code text} is null for an object or an array. */
+    private List<Slot> enter(@Nullable String name, Kind kind, @Nullable Supplier<String> text) {
         if (skippedDepth > 0) {
             return List.of();
         }
@@ -158,7 +163,14 @@ final class Selection extends TreeVisitor {
             unwantedNames += Body.hash(name);
         }
         for (Slot slot : slots) {
-            slot.clear(); // the last of duplicate names wins, as in Flowable
+            if (name != null
+                    && name.equals(slot.sentAs)
+                    && !source.lastNameWins()
+                    && !(text != null && slot.kind == kind && text.get().equals(slot.text))) {
+                throw UniqueNames.repeated(name);
+            }
+            slot.clear();
+            slot.sentAs = name;
             slot.kind = kind;
             slot.origin = origin();
             slot.firstToken = tokens();

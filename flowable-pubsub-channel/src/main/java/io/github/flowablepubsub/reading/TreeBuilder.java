@@ -43,8 +43,11 @@ final class TreeBuilder extends TreeVisitor {
 
     private final LongConsumer moreBytes;
 
-    private TreeBuilder(Set<Long> firstTokens, LongConsumer moreBytes) {
+    private final boolean lastNameWins;
+
+    private TreeBuilder(Set<Long> firstTokens, LongConsumer moreBytes, boolean lastNameWins) {
         super(Limits.NONE);
+        this.lastNameWins = lastNameWins;
         this.moreBytes = moreBytes;
         this.starts = new PriorityQueue<>(firstTokens);
     }
@@ -57,7 +60,7 @@ final class TreeBuilder extends TreeVisitor {
      *     pass decodes no values, and a few bytes of a body can stand for a thousand digits or a schema's default
      */
     static Map<Long, Object> build(TreeSource source, Set<Long> firstTokens, LongConsumer moreBytes) {
-        TreeBuilder builder = new TreeBuilder(firstTokens, moreBytes);
+        TreeBuilder builder = new TreeBuilder(firstTokens, moreBytes, source.lastNameWins());
         source.accept(builder);
         return builder.trees;
     }
@@ -90,7 +93,7 @@ final class TreeBuilder extends TreeVisitor {
             if (open.isEmpty()) {
                 trees.put(tokens(), node);
             } else {
-                FlowableJson.add(open.element(), share(name), node);
+                add(open.element(), name, kind, node);
             }
             open.push(node);
         }
@@ -113,7 +116,17 @@ final class TreeBuilder extends TreeVisitor {
         Scalar scalar = new Scalar(kind, text.get());
         countText(name, scalar.text());
         Object node = shared.computeIfAbsent(scalar, value -> FlowableJson.scalar(value.kind(), value.text()));
-        building.forEach(open -> FlowableJson.add(open.element(), share(name), node));
+        building.forEach(open -> add(open.element(), name, kind, node));
+    }
+
+    private void add(Object parent, @Nullable String name, Kind kind, Object node) {
+        Object replaced = FlowableJson.add(parent, share(name), node);
+        if (name != null
+                && replaced != null
+                && !lastNameWins
+                && (kind == Kind.OBJECT || kind == Kind.ARRAY || !replaced.equals(node))) {
+            throw UniqueNames.repeated(name);
+        }
     }
 
     private void countText(@Nullable String name, String value) {

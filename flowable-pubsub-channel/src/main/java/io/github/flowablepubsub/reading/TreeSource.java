@@ -10,6 +10,11 @@ interface TreeSource {
         return name;
     }
 
+    /** Returns whether a member replaces an earlier one of its name. Otherwise {@link UniqueNames} applies. */
+    default boolean lastNameWins() {
+        return false;
+    }
+
     /** Returns whether the body is a Protobuf message that sets no field; see {@link Body#hasOnlyDefaults}. */
     default boolean hasOnlyDefaults() {
         return false;

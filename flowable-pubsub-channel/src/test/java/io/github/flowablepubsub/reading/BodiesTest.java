@@ -60,7 +60,7 @@ class BodiesTest {
             a:string | 'root': '/0' | [{'a': 1}] | {a=1}
             a:json b:long | 'fields': {'b': '/a/b'} | {'a': {'b': 2, 'c': 1.10}} | {a={'b':2,'c':1.10}, b=2}
             a:string b:string | 'root': '/d' | {'a': 0, 'd': {'b': 1}} | {b=1}
-            a:string b:string | 'root': '/d' | {'d': {'a': 0}, 'd': {'b': 1}} | {b=1}
+            a:string b:string | 'root': '/d' | {'d': {'a': 0}, 'd': {'b': 1}} | has the member d twice
             a:string | 'root': '/d', 'events': {'EVENT': {'root': '/'}} | {'a': 1, 'd': {'a': 2}} | {a=1}
             a:string | 'fields': {'a': 'attribute:a'} | {'a': 1} | {}
             a::full | 'fields': {'a': '/d'} | {'d': [1]} | {a=[1]}

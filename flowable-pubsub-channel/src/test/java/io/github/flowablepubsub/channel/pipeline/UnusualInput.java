@@ -120,7 +120,7 @@ record UnusualInput(
                 waits("1 MB key", order("long".repeat(250_000))),
                 waits("emoji", order("😀👩‍👩‍👧")),
                 waits("CRLF", "{\r\n\"auftragId\":\r\n\"crlf\"\r\n}\r\n"),
-                waits("duplicate keys", "{\"auftragId\": \"one\", \"auftragId\": \"two\"}"),
+                unreadable("duplicate keys", "{\"auftragId\": \"one\", \"auftragId\": \"two\"}"),
                 waits("leading blank", order(" 4711")),
                 waits("trailing blank", order("4711 ")),
                 waits("other case", order("case-a")),
