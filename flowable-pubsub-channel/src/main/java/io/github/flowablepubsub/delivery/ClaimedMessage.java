@@ -195,8 +195,7 @@ final class ClaimedMessage {
                 () -> session.inbox().backoffRestart(row.lane()),
                 outcome instanceof Outcome.Undelivered undelivered ? suspect(session, undelivered.reason()) : null,
                 () -> endedInstance(session));
-        RowChange change = Decision.decide(outcome, facts, channel.config().policy(row.eventKey()));
-        return change.withNote(parsed == null ? null : parsed.parsed().note());
+        return Decision.decide(outcome, facts, channel.config().policy(row.eventKey()));
     }
 
     /** Returns the row of which the message is a suspected resend, or null. */

@@ -24,6 +24,7 @@ import io.github.flowablepubsub.store.MessageStore;
 import io.github.flowablepubsub.store.MessageUpdates;
 import io.github.flowablepubsub.store.RowChange;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,11 +98,16 @@ public final class Rekeying {
         reader.refresh();
         KeyReader.Result read =
                 new KeyReader(reader, row.eventKey()).read(channel, message, Strings.nullToEmpty(row.orderingKey()));
-        return read.reading() instanceof ReadResult.Events
-                && (row.eventKey() == null
-                        || (row.correlationKey() == null && read.keys().correlationKey() != null)
-                        || (read.dedupKey() != null
-                                && session.actions().dedupKeys(row.id()).current() == null));
+        BooleanSupplier noDedupKey = () -> session.actions().dedupKeys(row.id()).current() == null;
+        if (read.reading() instanceof ReadResult.Events) {
+            return row.eventKey() == null
+                    || (row.correlationKey() == null && read.keys().correlationKey() != null)
+                    || (read.dedupKey() != null && noDedupKey.getAsBoolean());
+        }
+        // The filter and the deduplication attribute are checked only with the keys, so a delivery could bypass them.
+        return (row.eventKey() == null
+                        || (read.reading() instanceof ReadResult.Unreadable && noDedupKey.getAsBoolean()))
+                && reader.readUnfiltered(channel, message) instanceof ReadResult.Events;
     }
 
     private Result updateKeys(

@@ -59,8 +59,6 @@ public record ErrorText(String summary, String details, String frames, int frame
     /** The prefix that distinguishes a delivered message's note from the error of an earlier attempt. */
     private static final String NOTE = "Note: ";
 
-    private static final int MAX_NOTE = 1500;
-
     /** The part of a stored error's 2,000 characters that remains after a prefix such as "Given up after". */
     private static final int ROOM = 1850;
 
@@ -136,12 +134,7 @@ public record ErrorText(String summary, String details, String frames, int frame
         return new ErrorText(summary, NO_DETAILS);
     }
 
-    /** Creates the text for a message that was delivered, but deserves an operator's attention. */
-    public static ErrorText ofNote(String note) {
-        return new ErrorText(NOTE + Texts.storable(note, MAX_NOTE), "");
-    }
-
-    /** Returns the note that was passed to {@link #ofNote}, or null if this text is an error rather than a note. */
+    /** Returns the note that an earlier build stored for a delivered message; null if this text is an error. */
     public @Nullable String note() {
         return summary.startsWith(NOTE) ? summary.substring(NOTE.length()) : null;
     }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Document;
 
@@ -121,6 +122,19 @@ public abstract class Body {
      */
     Map<String, String> positions(String path) {
         return Map.of();
+    }
+
+    /**
+     * Returns whether the items of a list have different values at a location, or can't be compared.
+     *
+     * @param list with {@code position}, one of the location's {@link #positions}
+     */
+    boolean mayDifferByItem(Location location, String list, String position) {
+        return true;
+    }
+
+    static boolean differ(Stream<@Nullable String> values) {
+        return values.filter(text -> text != null && !text.isBlank()).distinct().count() > 1;
     }
 
     /**

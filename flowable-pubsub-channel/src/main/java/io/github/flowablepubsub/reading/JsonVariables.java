@@ -20,10 +20,7 @@ public final class JsonVariables {
 
     private JsonVariables() {}
 
-    /**
-     * Refuses a JSON field that is too deep to store, or has a number that the process would see rounded. A
-     * full-payload field is exempt from the number check: it archives the body, and is stored exactly.
-     */
+    /** Refuses a JSON field that is too deep to store, or has a number that the process would see rounded. */
     public static void requireExact(
             Collection<EventPayloadInstance> fields, EventRegistryEngineConfiguration registry) {
         for (EventPayloadInstance field : fields) {
@@ -35,13 +32,11 @@ public final class JsonVariables {
                 throw new UnreadableException(target -> "Field " + field.getDefinitionName() + " is nested more than "
                         + FlowableJson.MAX_DEPTH + " levels deep, which Flowable can't store, whatever"
                         + " consumer.limits.maxDepth allows. Fix the " + target.or(", or map a part of the value"));
-            } else if (!field.getEventPayloadDefinition().isFullPayload()
-                    && FlowableJson.anyDecimal(value, JsonVariables::exceedsDouble)
-                    && engineRounds(registry)) {
+            } else if (FlowableJson.anyDecimal(value, JsonVariables::exceedsDouble) && engineRounds(registry)) {
                 throw new UnreadableException("Field " + field.getDefinitionName()
                         + " has a number with more digits than a double, which the process engine would round."
-                        + " Enable USE_BIG_DECIMAL_FOR_FLOATS on the engine's ObjectMapper, or map the number to a"
-                        + " string field");
+                        + " Enable USE_BIG_DECIMAL_FOR_FLOATS on the engine's ObjectMapper, or replace the field by"
+                        + " fields for the values that the process needs, with the number as a string");
             }
         }
     }

@@ -9,11 +9,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A body in JSON's data model: JSON, Avro or Protobuf. */
 class TreeBody extends Body {
     static final Location TOP = Location.at("");
+
+    /** Each item that {@link #mayDifferByItem} compares takes memory. */
+    private static final int MAX_COMPARED_ITEMS = 10_000;
 
     private final TreeSource source;
     private final Limits limits;
@@ -191,6 +195,20 @@ class TreeBody extends Body {
             });
         }
         return positions;
+    }
+
+    @Override
+    boolean mayDifferByItem(Location location, String list, String position) {
+        Value all = find(List.of(Location.at(list))).get(Location.at(list));
+        Value.Items items = all == null ? null : all.items();
+        if (items == null || items.count() > MAX_COMPARED_ITEMS) {
+            return true;
+        }
+        String inItem = location.path().substring((list + "/" + position).length());
+        List<Location> inEach = IntStream.range(0, items.count())
+                .mapToObj(index -> new Location(list + "/" + index + inItem, location.child()))
+                .toList();
+        return differ(find(inEach).values().stream().map(Value::text));
     }
 
     /** Returns the kind of the whole body. */

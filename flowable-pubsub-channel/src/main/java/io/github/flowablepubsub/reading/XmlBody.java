@@ -175,6 +175,17 @@ final class XmlBody extends Body {
         return positions;
     }
 
+    @Override
+    boolean mayDifferByItem(Location location, String list, String position) {
+        Location inEach = new Location(location.path().replace(list + position, list), location.child());
+        XmlPath path = XmlPath.parse(inEach.path());
+        if (path == null) {
+            return true;
+        }
+        List<Node> nodes = new XmlSelector().select(documentFor(List.of(inEach)), path.child(inEach.child()));
+        return differ(nodes.stream().map(Node::getTextContent));
+    }
+
     /** Strips unclosed functions from the start of an XPath: {@code concat(/a, /b} gives {@code /b}. */
     private static String lastArgument(String start) {
         int depth = 0;

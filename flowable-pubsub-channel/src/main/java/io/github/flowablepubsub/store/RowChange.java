@@ -130,13 +130,6 @@ public record RowChange(
                 yieldsTo);
     }
 
-    /**
-     * Returns a copy that stores a warning from reading the message, if there is one and the new state is {@code DONE}.
-     */
-    public RowChange withNote(@Nullable String note) {
-        return note != null && state == MessageState.DONE ? withError(ErrorText.ofNote(note)) : this;
-    }
-
     public RowChange withNextAttempt(OffsetDateTime time) {
         return new RowChange(
                 state, reason, time, expiresAt, failedSince, error, waiting, raisesAlert, awaited, triggered, yieldsTo);

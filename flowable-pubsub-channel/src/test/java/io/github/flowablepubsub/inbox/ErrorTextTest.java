@@ -12,10 +12,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ErrorTextTest {
 
     @Test
-    void anInformationalNoteInTheErrorColumnIsWrittenAndParsedInAFixedFormat() {
+    void theNoteOfAnEarlierBuildIsParsed() {
         String stored = "Note: One item was read ‖ ";
 
-        assertThat(ErrorText.ofNote("One item was read").stored()).isEqualTo(stored);
         assertThat(ErrorText.parse(null, stored).note()).isEqualTo("One item was read");
     }
 

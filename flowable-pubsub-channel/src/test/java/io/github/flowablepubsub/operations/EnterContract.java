@@ -277,17 +277,22 @@ public interface EnterContract {
     @ValueSource(strings = {"sifted", "keyless", "retyped"})
     default void aRetryParksAMessageThatMayHaveBeenEntered(String key) {
         WaitingInstance wait = waitInLoop(key, key.equals("sifted") ? ", 'eventFilter': [{'path': '/auftragId'}]" : "");
-        String body = "{\"auftrag_id\": \"" + key + "-2\"}";
+        String body = "{\"order_id\": \"" + key + "-2\"}";
         InboxMessage first = settled(lab().publish(key, body));
         InboxMessage second = settled(lab().publish(key, body));
         InboxMessage entered = delivered(enter(draft(wait, Map.of())));
         InboxMessage third = settled(lab().publish(key, body));
 
-        redeploy(key, ", 'mapping': {'fields': {'auftragId': ['/auftragId', '/auftrag_id']}}");
+        redeploy(key, ", 'mapping': {'fields': {'auftragId': ['/auftragId', '/order_id']}}");
         for (InboxMessage each : List.of(first, second, third)) {
             if (key.equals("retyped")) {
                 service()
-                        .editAndRetry(each.seen(), body.replace("_id", "Id").getBytes(UTF_8), Map.of(), "erika", "key");
+                        .editAndRetry(
+                                each.seen(),
+                                body.replace("order_id", "auftragId").getBytes(UTF_8),
+                                Map.of(),
+                                "erika",
+                                "key");
             } else {
                 service().retry(each.seen(), "erika");
             }

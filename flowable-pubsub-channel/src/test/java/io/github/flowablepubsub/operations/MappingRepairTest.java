@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests how operators recover from a wrong event filter or field mapping. The inbox row records what was filtered or
- * skipped, and a retry uses the newly deployed channel file.
+ * Tests how operators recover from a wrong event filter or field mapping. The inbox row records what was filtered,
+ * and a retry uses the newly deployed channel file.
  */
 @Tag("spring-boot")
 @Tag("extended")
@@ -36,9 +36,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MappingRepairTest {
 
     private static final int RENAMED = 200;
-    private static final String OLD_FILTER = "'eventFilter': [{'path': '/salesChannel', 'in': ['shop']}]";
-    private static final String NEW_FILTER =
-            OLD_FILTER.replace("'/salesChannel'", "['/salesChannel', '/sales_channel']");
+    private static final String OLD_FILTER =
+            "'eventFilter': [{'path': '/salesChannel'}, {'path': '/salesChannel', 'in': ['shop']}]";
+    private static final String NEW_FILTER = OLD_FILTER.replace("'/salesChannel'", "['/salesChannel', '/storefront']");
     private static final InboxFilter FILTERED =
             InboxFilter.UNFINISHED.withStates(List.of(MessageState.DISCARDED)).withReason(Reason.FILTERED);
 
@@ -74,8 +74,7 @@ class MappingRepairTest {
         InboxMessage copy = message(publish("renamed", renamed("R-0")), "DISCARDED");
         String foreign = publish("renamed", renamed("R-pos").replace("shop", "pos"));
         Lab.eventually("all to be filtered", () -> rows("renamed", "DISCARDED") == RENAMED + 2);
-        assertThat(Reason.withoutPayload(copy.reason(), copy.error()))
-                .contains(json("eventFilter.0.path to ['/salesChannel', '/sales_channel']"));
+        assertThat(Reason.withoutPayload(copy.reason(), copy.error())).contains("/salesChannel has no value");
         InboxFilter anyState = InboxFilter.UNFINISHED.withChannel("renamed").withStates(List.of(MessageState.values()));
         assertThat(operator.retryAll(anyState, "erika").done()).isZero();
 
@@ -181,22 +180,18 @@ class MappingRepairTest {
     }
 
     @Test
-    void aDeliveredMessageGetsANoteIfTheMappingReadOnlyOneOfItsArrayItems() {
+    void theNoteThatAnEarlierBuildStoredForADeliveredBatchIsShown() {
         create("batch", "{}", "'mapping': {'root': '/orders/0'}");
+        InboxMessage row = message(publish("batch", "{'orders': [{'auftragId': 'I-1'}]}"), "DONE");
+        assertThat(row.error()).isNull();
 
-        InboxMessage several =
-                message(publish("batch", "{'orders': [{'auftragId': 'I-1'}, {'auftragId': 'I-2'}]}"), "DONE");
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set LAST_ERROR_ = 'Note: Read at /orders/0 ‖ ' where ID_ = " + row.id());
 
-        assertThat(Reason.withoutPayload(several.reason(), several.error()))
-                .contains("/orders/0", "docs/recipes/batch.md");
-        assertThat(operator.diagnose(several.id()).orElseThrow().nextStep()).contains("/orders/0");
-        assertThat(message(publish("batch", "{'orders': [{'auftragId': 'I-3'}]}"), "DONE")
-                        .error())
-                .isNull();
+        assertThat(operator.diagnose(row.id()).orElseThrow().nextStep()).contains("/orders/0");
     }
 
     @Test
-    void aManuallyDeliveredMessageGetsANoteIfTheMappingReadOnlyOneOfItsArrayItems() {
+    void aBatchCannotBeDeliveredToAChosenReceiver() {
         lab.node.deployEvents(Map.of("picked.event", Models.event("picked")));
         lab.node.deployProcess(Models.chain("picking", Models.catchEvent("wait", "picked"), Models.userTask("pack")));
         create(
@@ -207,10 +202,9 @@ class MappingRepairTest {
         String body = json("{'orders': [{'auftragId': 'C-1'}, {'auftragId': 'C-2'}]}");
         InboxMessage parked = message(lab.server.publish("chosen", body, Map.of("type", "picked")), "PARKED");
 
-        operator.deliver(parked.seen(), instance, "erika");
-
-        assertThat(lab.tasks(instance)).isOne();
-        assertThat(operator.diagnose(parked.id()).orElseThrow().nextStep()).contains("/orders/0");
+        assertThat(operator.deliver(parked.seen(), instance, "erika").toString())
+                .contains("not read as one event");
+        assertThat(lab.tasks(instance)).isZero();
     }
 
     @Test
@@ -278,7 +272,7 @@ class MappingRepairTest {
     }
 
     private static String renamed(String order) {
-        return "{'auftragId': '" + order + "', 'sales_channel': 'shop'}";
+        return "{'auftragId': '" + order + "', 'storefront': 'shop'}";
     }
 
     private String publish(String topic, String body) {

@@ -46,7 +46,7 @@ class FieldWarningsTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            a:string | 'mapping': {'fields': {'a': '/o/Total'}} | {'k': 1, 'o': {'total': 'secret'}} | a is not at /o/Total, but /o/total exists
+            a:string | 'mapping': {'fields': {'a': '/o/totals'}} | {'k': 1, 'o': {'total': 'secret'}} | a is not at /o/totals, but /o/total exists
             a:string | 'mapping': {'fields': {'a': '/ordr/total'}} | {'k': 1, 'order': {'total': 1}} | but /order/total exists
             a:string | 'mapping': {'fields': {'a': '/l/0/skuu'}} | {'k': 1, 'l': [{'sku': 1}]} | but /l/0/sku exists
             a:string | 'mapping': {'fields': {'a': '/x/y'}} | {'k': 1, 'secret@example.com': {'a': 1}} | but /*/a exists
@@ -54,11 +54,11 @@ class FieldWarningsTest {
             a:string:key | 'mapping': {'fields': {'a': '/ID'}} | {'k': 1, 'id': 1} | but /id exists
             a:string | 'mapping': {'fields': {'a': '/p:o/@curency'}} | <q:o currency='1'><k>1</k></q:o> | but /o/@currency exists
             a:string | 'mapping': {'fields': {'a': '//total'}} | <o><k>1</k></o> | a is not at //total;
-            a:string | 'mapping': {'fields': {'a': 'attribute:ce_id'}} | {'k': 1} | but attribute ce-id exists
+            a:string | 'mapping': {'fields': {'a': 'attribute:ce-uid'}} | {'k': 1} | but attribute ce-id exists
             a:json | 'mapping': {'fields': {'a': '/o/lines'}, 'lists': ['a']} | <o><k>1</k><line/></o> | but /o/line exists
             a:string | 'mapping': {'lists': ['a']} | {'k': 1, 'a': 1} | mapping.lists
             eventId:string | 'policy': {'deduplication': {'key': 'payload:eventId'}} | {'k': 1, 'evntId': 1} | not deduplicated: eventId is not at the top level, but /evntId exists
-            a:string | 'policy': {'deduplication': {'key': 'attribute:ce-ID'}} | {'k': 1} | but attribute ce-id exists
+            a:string | 'policy': {'deduplication': {'key': 'attribute:ce-uid'}} | {'k': 1} | but attribute ce-id exists
             a:string:key | 'mapping': {} | {'k': 1, 'a': 'secret '} | a has whitespace
             a:string | 'mapping': {'root': '/after'} | {'after': {'k': 1, 'a': 'B88='}} | decimal.handling.mode
             a:string b:string | 'mapping': {'root': '/data/after'} | {'data': {'after': {'k': 1, 'a': 'AMLs', 'b': 'B88='}}} | decimal.handling.mode

@@ -223,12 +223,12 @@ class PublisherChangeTest {
             amount:long | {'k': 1, 'total_amount': 1} | /total_amount exists
             amountEur:long | {'k': 1, 'amount': 1} | /amount exists
             amount:long | {'k': 1, 'amuont': 1} | /amuont exists
-            dueDate:string | {'k': 1, 'due_date': 1} | /due_date exists
+            dueDate:string | {'k': 1, 'due_dates': 1} | /due_dates exists
             amount:long | <o><k>1</k><amountEur>1</amountEur></o> | /amountEur exists
             sourceApp:string:header | {'k': 1} | attribute source exists
             all:json:full | {'k': 1, 'a': '__debezium_unavailable_value'} | REPLICA IDENTITY
             after:json | {'k': 1, 'after': {'until': '-infinity'}} | infinity
-            a:long | {'k': 1, 'a': 9223372036825200000} | infinity
+            a:string | {'k': 1, 'a': 9223372036825200000} | infinity
             a:string | {'k': 1, 'a': 'infinity'} |
             note:string | {'k': 1, 'date': 1, 'name': 1} |
             discount:long | {'k': 1, 'account': 1} |

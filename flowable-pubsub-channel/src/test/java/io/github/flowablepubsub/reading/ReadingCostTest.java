@@ -2,6 +2,7 @@ package io.github.flowablepubsub.reading;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
@@ -136,8 +137,8 @@ class ReadingCostTest {
 
         assertThat(new EventFilter(
                                 List.of(new EventFilter.Condition("", List.of("/kind"), null)), body, Map.of(), false)
-                        .rejection(next))
-                .isNull();
+                        .rejections(next))
+                .isEmpty();
         reader.read(field -> true, null);
         reader.checkRequired(field -> true);
 
@@ -164,12 +165,12 @@ class ReadingCostTest {
                 event, mapping, new MappingAdvice() {}, List.of(), body, Map.of(), FixTarget.PUBLISHER);
 
         assertThat(new EventFilter(conditions, body, Map.of(), false)
-                        .rejection(mapping.locations(event.getPayload("f")))
-                        .text())
-                .isEqualTo("/a/b has no value");
+                        .rejections(mapping.locations(event.getPayload("f"))))
+                .extracting(EventFilter.Rejection::text)
+                .containsExactly("/a/b has no value");
         reader.read(field -> true, null);
 
-        assertThat(reader.unreadItems()).contains("/orders/0");
+        assertThatThrownBy(reader::checkNoBatch).hasMessageContaining("/orders/0");
         assertThat(passes).hasValue(1);
     }
 

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that an event filter or field mapping never drops a message, an array item or a value silently, without a
- * warning or a recorded reason.
+ * Tests that an event filter or field mapping never drops a message, an array item or a value without a recorded
+ * reason.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SilentLossTest {
@@ -93,6 +93,19 @@ class SilentLossTest {
             {'path': ['/o/m = 1', '/o/n = 1']} | <o><n>1</n></o> | passed
             {'path': ['/m', '/n'], 'in': ['x']} | {'m': '', 'n': 'x'} | passed
             {'path': ['/m', '/n'], 'in': ['x']} | {'m': 'y', 'n': 'x'} | filtered: /m or /n is none of [x]
+            {'path': '/status', 'in': ['PAID']} | {'state': 'PAID'} | parked: The filter can't check /status, because the message lacks it, but /state exists. If that is its new name, set eventFilter.0.path to ['/status', '/state']. If such messages are not yours, add {'path': ['/status']} to eventFilter
+            {'path': '/status', 'in': ['PAID']} | {'sku': 1} | parked: The filter can't check /status, because the message lacks it; fix the publisher or eventFilter.0.path. If such
+            {'path': '/o/status', 'in': ['PAID']} | <o><state>PAID</state></o> | parked
+            {'path': 'attribute:kind', 'in': ['x']} | `` | parked
+            {'path': '/status', 'in': ['PAID']} | `` | filtered
+            {'path': '/status', 'in': ['PAID']} | {'status': null} | filtered
+            {'path': '/status', 'in': ['PAID']}, {'path': '/status'} | {'state': 'PAID'} | filtered: /status has no value
+            {'path': '/status', 'in': ['PAID']}, {'path': '/type', 'in': ['paid']} | {'type': 'stock'} | filtered: /type
+            {'path': '/status'}, {'path': '/type', 'in': ['paid']} | {'Status': 1, 'type': 'stock'} | filtered: /type
+            {'path': '/n'}, {'path': '/n', 'in': [1]} | {'N': 1} | parked: The filter can't check /n, because the message lacks it, but /N exists. If that is its new name, set eventFilter.0.path to ['/n', '/N'] and eventFilter.1.path to ['/n', '/N']. If such messages are not yours, add {'path': ['/n', '/N']} to eventFilter
+            {'path': '/n'}, {'path': '/n', 'in': [1]}, {'path': ['/n', '/N']} | {'N': 1} | filtered
+            {'path': '/n', 'in': [1]} | {'n': 1, 'n': 2} | parked: The body has the member n twice
+            {'path': '/n', 'in': [1]} | {'n': 2, 'd': {'a': 1, 'a': 2}} | filtered
             """)
     void anEventFilterPassesAMessageOrRecordsWhyItWasFilteredOrParked(String conditions, String body, String expected) {
         var channel = channel("a:long", "'mapping': {'root': '/d'}, 'eventFilter': [" + conditions + "]", body);
@@ -122,7 +135,7 @@ class SilentLossTest {
             /salesChannel | {'salesChannel': null, 'sales_channel': 1} |
             /subscriptionNotification | {'testNotification': {}} |
             """)
-    void aFilterPathThatMissesOnlyByCaseOrSeparatorsWarnsOnce(String path, String body, String expected) {
+    void aFilterPathThatMissesOnlyByCaseOrSeparatorsParksTheMessage(String path, String body, String expected) {
         var channel = channel(
                 "orderId:string",
                 "'mapping': {'fields': {'orderId': ['/orderId', '/order_id']}}, 'eventFilter': [{'path': '" + path
@@ -132,11 +145,11 @@ class SilentLossTest {
             channel.read(body.startsWith("<") ? "<o/>" : "{}");
             for (int i = 0; i < 2; i++) {
                 assertThat(outcome(channel.read(json(body).getBytes(UTF_8), Map.of("source_app", "secret"))))
-                        .startsWith("filtered")
+                        .startsWith(expected == null ? "filtered" : "parked")
                         .contains(expected == null ? path : expected)
                         .doesNotContain("secret");
             }
-            assertThat(warnings(log)).hasSize(expected == null ? 0 : 1);
+            assertThat(warnings(log)).isEmpty();
         }
     }
 
@@ -166,11 +179,16 @@ class SilentLossTest {
             'fields': {'k': '/t/r[1]/c[1]', 'a': '/t/r[1]/c[2]'} | <t><r><c>1</c><c>2</c></r><r/></t> | 1
             'root': '/all/o[1]', 'fields': {'k': 'concat(/all/x, /all/o[1]/k)'} | <all><o><k>1</k><a>2</a></o><o/></all> | 1
             'fields': {'k': 'string((//o[contains(k, 1)])[1]/k)'} | <all><a>2</a><o><k>1</k></o><o><k>12</k></o></all> | 1
-            'fields': {'k': '/orders/0/id'} | {'a': 2, 'orders': [{'id': 1}, {}]} | 1
+            'fields': {'k': '/orders/0/id'} | {'a': 2, 'orders': [{'id': 1}, {}, {'id': 3}]} | 1
+            'fields': {'k': '/lines/0/id'} | {'a': 2, 'lines': [{'id': 1}, {}, {'id': 1}]} | 0
+            'fields': {'k': '/o/l[1]/@k'} | <o><a>2</a><l k='1'/><l/><l k='1'/></o> | 0
+            'root': '/1' | ['paid', {'k': 1, 'a': 2}] | 0
+            'root': '/r/c[2]' | <r><c/><c><k>1</k><a>2</a></c></r> | 0
+            'root': '/parts/0' | {'parts': [{'k': 1, 'a': 2}, {'k': 1, 'a': 3}]} | 1
             'fields': {'k': '/ids/0'} | {'a': 2, 'ids': [1, 3]} | 1
-            'fields': {'k': ['/k', '/orders/0/id']} | {'a': 2, 'orders': [{'id': 1}, {}]} | 1
+            'fields': {'k': ['/k', '/orders/0/id']} | {'a': 2, 'orders': [{'id': 1}, {'id': 3}]} | 1
             'fields': {'k': ['/k', '/orders/0/id']} | {'k': 1, 'a': 2, 'orders': [{'id': 3}, {}]} | 0
-            'root': '/d', 'fields': {'k': '/d/orders/0/id'} | {'d': {'a': 2, 'orders': [{'id': 1}, {}]}} | 1
+            'root': '/d', 'fields': {'k': '/d/orders/0/id'} | {'d': {'a': 2, 'orders': [{'id': 1}, {'id': 3}]}} | 1
             'root': '/history/0', 'fields': {'k': '/k'} | {'k': 1, 'history': [{'a': 2}, {}]} | 0
             'root': '/o/h[1]', 'fields': {'k': '/o/k'} | <o><k>1</k><h><a>2</a></h><h/></o> | 0
             'fields': {'k': '/all/o[1]/@k'} | <all><a>2</a><o k='1'/><o k='3'/></all> | 1
@@ -178,21 +196,12 @@ class SilentLossTest {
             'fields': {'k': '/all/o[n[1] = 5]/k'} | <all><a>2</a><o><k>1</k><n>5</n><n/></o></all> | 0
             'fields': {'k': 'concat(/o/x, /o/k[1])'} | <o><a>2</a><k>1</k></o> | 0
             """)
-    void aMappingThatReadsOnlyOneOfSeveralArrayItemsWarns(String mapping, String body, int expected) {
+    void aMessageIsParkedIfItsEventIsOneOfSeveralItems(String mapping, String body, int parked) {
         var channel = channel("k:string:key a:long", "'mapping': {" + mapping + "}", body);
         try (LogLines log = new LogLines()) {
-            assertThat(channel.read(body).text()).isEqualTo("{k=1, a=2}");
-            channel.read(body);
-
-            assertThat(warnings(log)).hasSize(expected).allMatch(line -> line.contains("docs/recipes/batch.md"));
+            assertThat(channel.read(body).text()).contains(parked == 1 ? "docs/recipes/batch.md" : "{k=1, a=2}");
+            assertThat(warnings(log)).isEmpty();
         }
-    }
-
-    @Test
-    void arrayItemsThatTheMappingSkipsAreNotedEvenIfTheEventHasNoCorrelationKey() {
-        var read = lab.channel("a:long", "'mapping': {'root': '/orders/0'}").read("{'orders': [{'a': 1}, {'a': 2}]}");
-
-        assertThat(((ReadResult.Events) read.reading()).note()).contains("/orders/0");
     }
 
     @ParameterizedTest

@@ -149,12 +149,13 @@ class UnchangedValuesTest {
 
     @Property(seed = "4711", tries = 500)
     void jsonTreesArriveUnchanged(@ForAll("trees") String tree) throws IOException {
-        assertThat(read(Carrier.JSON, "json:full", tree, tree).values().get("v").toString())
-                .endsWith("\"v\":" + tree + "}}");
+        ReaderLab.Result full = read(Carrier.JSON, "json:full", tree, tree);
         ReaderLab.Result field = read(Carrier.JSON, "json", tree, tree);
         if (field.reading() instanceof ReadResult.Events) {
+            assertThat(full.values().get("v").toString()).endsWith("\"v\":" + tree + "}}");
             assertThat(field.values().get("v")).hasToString(tree);
         } else {
+            assertThat(full.problem()).contains("more digits than a double");
             assertThat(field.problem()).contains("more digits than a double");
         }
     }

@@ -23,7 +23,7 @@ record RenamedFilterAttribute(ChannelSpec channel, List<Message> messages, boole
     }
 
     static String attributeOf(Message message) {
-        return message.name().startsWith(PREFIX) ? "sales_channel" : "salesChannel";
+        return message.name().startsWith(PREFIX) ? "storefront" : "salesChannel";
     }
 
     /**
@@ -31,8 +31,7 @@ record RenamedFilterAttribute(ChannelSpec channel, List<Message> messages, boole
      * accepts the attribute's new name.
      */
     static String filter(int revision) {
-        return "[{\"path\": [\"attribute:salesChannel\"" + (revision > 0 ? ", \"attribute:sales_channel\"" : "")
-                + "]}]";
+        return "[{\"path\": [\"attribute:salesChannel\"" + (revision > 0 ? ", \"attribute:storefront\"" : "") + "]}]";
     }
 
     static boolean awaitsRetry(MessageFacts facts) {

@@ -522,12 +522,12 @@ class OperatorTasksTest extends ConsoleFixture {
         for (String order : List.of("WEB-1", "WEB-2", "WEB-3")) {
             startOrder("order", order);
             rows.add(publish(
-                    "web", "{\"orderId\": \"%s\", \"sales_channel\": 1}".formatted(order), MessageState.DISCARDED));
+                    "web", "{\"orderId\": \"%s\", \"storefront\": 1}".formatted(order), MessageState.DISCARDED));
         }
-        deployWebChannel("[\"/salesChannel\", \"/sales_channel\"]");
+        deployWebChannel("[\"/salesChannel\", \"/storefront\"]");
 
         open("#/" + rows.get(0));
-        sees("Its body is kept until.*/sales_channel exists");
+        sees("Its body is kept until.*/salesChannel has no value");
         isAccessible("filtered-message");
         press("Retry");
         confirm("renamed");

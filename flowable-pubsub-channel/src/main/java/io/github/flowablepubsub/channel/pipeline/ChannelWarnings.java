@@ -68,15 +68,9 @@ final class ChannelWarnings {
             .maximumSize(MAX_SHAPES)
             .build(CacheLoader.from(() -> ConcurrentHashMap.newKeySet()));
 
-    /**
-     * Caches, by {@link Shape}, the hint about similarly named fields for a message that lacks the field which a filter
-     * condition tests.
-     */
-    private final Cache<Shape, Optional<String>> besideCondition =
+    /** The results of {@link #searchOnce}. */
+    private final Cache<Shape, Optional<String>> otherSpellings =
             CacheBuilder.newBuilder().maximumSize(MAX_SHAPES).build();
-
-    private final LogLimit<String> filterHints = LogLimit.once();
-    private final LogLimit<String> partlyRead = LogLimit.once();
 
     private ChannelWarnings(Logger log, ProtobufChecks protobuf, Consumer<String> collector) {
         this.log = log;
@@ -130,13 +124,15 @@ final class ChannelWarnings {
      * channel does not read.
      *
      * @param expected selects the fields that should be present in the message
+     * @param renamable selects the absent fields that may have another name
      */
     void renamedFields(
             RegisteredChannel channel,
             EventDefinitions.Known event,
             Incoming message,
             PayloadReader fields,
-            Predicate<EventPayload> expected) {
+            Predicate<EventPayload> expected,
+            Predicate<EventPayload> renamable) {
         List<EventPayload> absent = fields.missing(expected.and(field -> !reportedElsewhere.contains(field.getName())));
         if (absent.isEmpty()) {
             return;
@@ -144,11 +140,7 @@ final class ChannelWarnings {
         Set<String> done = searched.getUnchecked(new Shape(event.id(), fields.otherNames()));
         List<EventPayload> suspects = new ArrayList<>();
         for (EventPayload field : absent) {
-            // If the schema has the field, it was not renamed, but only left unset.
-            if (done.add(field.getName())
-                    && (channel.schema() == null
-                            || field.isHeader()
-                            || !channel.canFill(event.model().getKey(), field.getName()))) {
+            if (done.add(field.getName()) && renamable.test(field)) {
                 suspects.add(field);
             }
         }
@@ -187,34 +179,20 @@ final class ChannelWarnings {
     }
 
     /**
-     * Runs the given search for a field whose name resembles the absent field that a filter condition tests, and
-     * returns its hint, or null. The result is cached per condition for all messages with the same field names.
+     * Runs a search for another spelling of a name, and returns its result. The result is cached for all messages with
+     * the same field names.
+     *
+     * @param reader identifies the event definition or the filter condition that reads the name
      */
     @Nullable
-    String searchOnce(String condition, long names, Supplier<@Nullable String> search) {
-        Shape shape = new Shape(condition, names);
-        Optional<String> found = besideCondition.getIfPresent(shape);
+    String searchOnce(String reader, long names, Supplier<@Nullable String> search) {
+        Shape shape = new Shape(reader, names);
+        Optional<String> found = otherSpellings.getIfPresent(shape);
         if (found == null) { // Search outside the cache's lock, because the search reads the whole body.
             found = Optional.ofNullable(search.get());
-            besideCondition.put(shape, found);
+            otherSpellings.put(shape, found);
         }
         return found.orElse(null);
-    }
-
-    void filteredInDoubt(RegisteredChannel channel, Incoming message, String condition, String hint) {
-        if (filterHints.allows(condition)) {
-            warnOnce(
-                    channel,
-                    message,
-                    "was discarded by eventFilter",
-                    hint + ". To retry such messages, see docs/operations.md#filtered-messages");
-        }
-    }
-
-    void unreadItems(RegisteredChannel channel, EventDefinitions.Known event, Incoming message, String hint) {
-        if (partlyRead.allows(event.id())) {
-            warnOnce(channel, message, "is read only in part", hint);
-        }
     }
 
     void suspectValues(RegisteredChannel channel, Incoming message, Map<String, String> hints) {

@@ -7,13 +7,15 @@ import io.github.flowablepubsub.reading.EventFilter;
 import io.github.flowablepubsub.reading.Location;
 import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.SchemaDecoder;
+import io.github.flowablepubsub.reading.Source;
+import io.github.flowablepubsub.reading.UnreadableException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the channel's {@code eventFilter} to a message. Warns if the message may have been discarded by mistake, for
- * example because the publisher renamed a field that the filter tests.
+ * Applies the channel's {@code eventFilter} to a message. Discards a message only if a condition shows that it is
+ * foreign. A message that merely lacks a compared value is parked, because the publisher may have renamed the value.
  */
 record FilterStep(
         RegisteredChannel channel,
@@ -27,6 +29,7 @@ record FilterStep(
      * message passes the filter.
      *
      * @param namedEvent the event key, if it is known without the body
+     * @throws UnreadableException if the message fails a condition, but may be the channel's own
      */
     @Nullable
     String failedCondition(@Nullable String namedEvent) {
@@ -38,21 +41,29 @@ record FilterStep(
         }
         EventFilter filter = new EventFilter(
                 conditions(), detection.body(), message.attributes(), detection.isBinaryModeOfEnvelope());
-        EventFilter.Rejection rejection = filter.rejection(next);
-        if (rejection == null) {
+        List<EventFilter.Rejection> rejections = filter.rejections(next);
+        if (rejections.isEmpty()) {
             return null;
         }
+        return rejections.stream()
+                .filter(rejection -> showsForeign(filter, rejection))
+                .findFirst()
+                .orElseThrow(() -> filter.undecided(rejections.get(0)))
+                .text();
+    }
+
+    private boolean showsForeign(EventFilter filter, EventFilter.Rejection rejection) {
         EventFilter.Condition condition = rejection.condition();
-        String doubt = rejection.doubt();
-        if (rejection.absent() && !isInSchema(condition)) {
-            doubt = warn.searchOnce(condition.option(), filter.names(), () -> filter.explainRenamed(condition));
+        if (rejection.doubt() != null) {
+            return false;
+        } else if (!rejection.absent() || isInSchema(condition)) {
+            return true;
+        } else if (condition.in() == null) {
+            // Foreign messages often have similar names, so only another spelling of the same name counts.
+            return warn.searchOnce(condition.option(), filter.names(), () -> filter.respelt(condition)) == null;
         }
-        if (doubt == null) {
-            return rejection.text();
-        }
-        String hint = rejection.text() + ", but " + doubt;
-        warn.filteredInDoubt(channel, message, condition.option(), hint);
-        return hint;
+        // An empty body, such as a tombstone, has no member that could be the renamed one.
+        return detection.emptyBody() && condition.paths().stream().noneMatch(path -> path.startsWith(Source.ATTRIBUTE));
     }
 
     private List<EventFilter.Condition> conditions() {

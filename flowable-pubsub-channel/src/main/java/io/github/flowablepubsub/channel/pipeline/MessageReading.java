@@ -3,6 +3,7 @@ package io.github.flowablepubsub.channel.pipeline;
 import static io.github.flowablepubsub.channel.pipeline.ReadFailures.ifReadable;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.Iterables;
 import io.github.flowablepubsub.channel.ChannelConfig;
 import io.github.flowablepubsub.channel.ChannelOptions.BodyFormat;
 import io.github.flowablepubsub.channel.DeduplicationKey;
@@ -22,6 +23,8 @@ import io.github.flowablepubsub.reading.Limits;
 import io.github.flowablepubsub.reading.Mapping;
 import io.github.flowablepubsub.reading.PayloadReader;
 import io.github.flowablepubsub.reading.SchemaDecoder;
+import io.github.flowablepubsub.reading.UnreadableException;
+import io.github.flowablepubsub.support.NearMiss;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -70,6 +73,9 @@ final class MessageReading {
     /** Whether the message has passed all of the channel's filters. */
     private boolean accepted;
 
+    /** Whether the result decides the message's keys. A stored message keeps its keys until it is retried. */
+    private boolean forKeys;
+
     MessageReading(
             Context context, RegisteredChannel channel, ChannelWarnings warn, Incoming message, boolean fetched) {
         this.definitions = context.definitions();
@@ -86,10 +92,11 @@ final class MessageReading {
     /**
      * Reads the message. See {@link MessageReader#read} for what it throws.
      *
-     * @param filter whether to apply {@code eventFilter}
+     * @param filter whether to apply {@code eventFilter}, and to check the deduplication attribute
      * @param retained gets the event key if the filter bean accepts the message; null to skip that bean
      */
     ReadResult run(boolean filter, @Nullable Consumer<String> retained) {
+        forKeys = filter;
         try {
             if (config.pipelineDelegateExpression() == null
                     && channel.pipeline() instanceof DefaultInboundEventProcessingPipeline<?>) {
@@ -156,32 +163,33 @@ final class MessageReading {
     private ReadResult readEvent(Detection detection, EventDefinitions.Known definition, @Nullable String tenantId) {
         String key = definition.model().getKey();
         PayloadReader fields = readFields(detection, definition.model(), definition, tenantId);
-        JsonVariables.requireExact(fields.payload(), beans.registry());
         if (detection.body().hasOnlyDefaults()) {
             warn.protobuf.checkDefaults(channel, message, key, fields.payload(), fetched);
         }
         Predicate<EventPayload> expected = this::isExpected;
         boolean filledByBean = isFilledByBean(fields);
-        String unread = filledByBean ? null : fields.unreadItems();
+        if (!filledByBean) {
+            fields.checkNoBatch();
+        }
         Map<String, FieldHint> missing = filledByBean ? Map.of() : fields.diagnose(expected);
         fields.checkRequired(expected);
+        String respeltKey = filledByBean ? null : checkSpelling(definition, fields);
         Map<String, String> suspect = fields.suspectValues();
         warn.missingFields(channel, definition, message.messageId(), missing);
         Collection<EventRegistryEvent> transformed =
                 pipeline().transform(new EventInstanceImpl(key, fields.payload(), tenantId));
-        transformed.forEach(
-                event -> fields.checkValues(((EventInstance) event.getEventObject()).getPayloadInstances()));
+        for (EventRegistryEvent event : transformed) {
+            Collection<EventPayloadInstance> delivered = ((EventInstance) event.getEventObject()).getPayloadInstances();
+            JsonVariables.requireExact(delivered, beans.registry());
+            fields.checkValues(delivered);
+        }
         warn.suspectValues(channel, message, suspect);
         List<String> hints =
                 new ArrayList<>(missing.values().stream().map(FieldHint::text).toList());
         hints.addAll(suspect.values());
-        if (unread != null) {
-            warn.unreadItems(channel, definition, message, unread);
-            hints.add(unread);
-        }
         String hint = Strings.emptyToNull(String.join(". ", hints));
 
-        ReadResult reading = events(transformed, hint, unread);
+        ReadResult reading = events(transformed, hint, respeltKey);
         if (reading instanceof ReadResult.Events read) {
             warn.checkOptions(channel, definition, read.events().get(0));
             // An entry's form shows each blank field, but an edit can lose one unseen.
@@ -193,10 +201,41 @@ final class MessageReading {
                     everyField ? expected : expected.and(config.mapping(key)::names),
                     read.events().get(0));
             if (!filledByBean) {
-                warn.renamedFields(channel, definition, message, fields, expected);
+                warn.renamedFields(channel, definition, message, fields, expected, field -> isRenamable(key, field));
             }
         }
         return reading;
+    }
+
+    /**
+     * Checks that no field would be null only because the message spells its name differently.
+     *
+     * @return the {@link ReadResult.Events#respeltKey}
+     * @throws UnreadableException if the message has such a field, and is not parked for lack of a correlation value
+     */
+    private @Nullable String checkSpelling(EventDefinitions.Known definition, PayloadReader fields) {
+        List<EventPayload> absent = fields.missing(this::isExpected);
+        if (absent.isEmpty() || warn.searchOnce(definition.id(), fields.otherNames(), fields::otherSpelling) == null) {
+            return null;
+        }
+        String key = definition.model().getKey();
+        Map<EventPayload, String> respelt = fields.explainRespelt(
+                absent.stream().filter(field -> isRenamable(key, field)).toList());
+        if (respelt.isEmpty()) {
+            return null;
+        }
+        String error = String.join(". ", Iterables.limit(respelt.values(), PayloadReader.MAX_DIAGNOSED))
+                + (target.isOperator() ? "; fix the " + target : ". If it is another value, add it to event " + key);
+        Collection<EventPayload> keys = definition.model().getCorrelationParameters();
+        if (keys.containsAll(respelt.keySet()) && absent.containsAll(keys) && !config.hasLookup()) {
+            return error;
+        }
+        throw new UnreadableException(error);
+    }
+
+    /** Returns whether an absent field may have another name. If the schema has the field, it was only left unset. */
+    private boolean isRenamable(String eventKey, EventPayload field) {
+        return channel.schema() == null || field.isHeader() || !channel.canFill(eventKey, field.getName());
     }
 
     /**
@@ -312,7 +351,8 @@ final class MessageReading {
         return !config.isMetadata(field.getName()) && (!reference || field.isCorrelationParameter());
     }
 
-    private ReadResult events(Collection<EventRegistryEvent> events, @Nullable String hint, @Nullable String note) {
+    private ReadResult events(
+            Collection<EventRegistryEvent> events, @Nullable String hint, @Nullable String respeltKey) {
         if (events.isEmpty()) {
             return new ReadResult.Filtered();
         }
@@ -320,15 +360,36 @@ final class MessageReading {
         List<EventInstance> instances = events.stream()
                 .map(event -> metadata.addTo((EventInstance) event.getEventObject()))
                 .toList();
-        DeduplicationKey key = channel.options().deduplication(instances.get(0).getEventKey());
-        warn.checkDeduplicationAttribute(channel, key, message, target);
+        String eventKey = instances.get(0).getEventKey();
+        DeduplicationKey key = channel.options().deduplication(eventKey);
+        if (forKeys) {
+            checkSpelling(key, eventKey);
+            warn.checkDeduplicationAttribute(channel, key, message, target);
+        }
         return new ReadResult.Events(
                 instances,
                 hint,
-                note,
+                respeltKey,
                 opened != null && key.type() == DeduplicationKey.Type.AUTO
                         ? opened.body().cloudEventIdentity()
                         : null);
+    }
+
+    /** Throws if the message would escape deduplication only because it spells the key's attribute differently. */
+    private void checkSpelling(DeduplicationKey key, String eventKey) {
+        if (key.type() != DeduplicationKey.Type.ATTRIBUTE
+                || message.attributes().containsKey(key.name())) {
+            return;
+        }
+        for (String name : message.attributes().keySet()) {
+            if (NearMiss.normalize(name).equals(NearMiss.normalize(key.name()))) {
+                String option = "policy." + (key.ofEvent() ? "events." + eventKey + "." : "") + "deduplication.key";
+                throw new UnreadableException("A repeat would not be recognized: attribute " + key.name()
+                        + " is absent, but attribute " + name + " exists; fix the "
+                        + target.or(" and edit this message. If all messages have that spelling, set " + option
+                                + " to attribute:" + name + " instead"));
+            }
+        }
     }
 
     /**

@@ -22,7 +22,6 @@ public final class ParsedMessage {
     private ReadResult.@Nullable UnknownEvent fixed;
 
     private @Nullable ReadResult result;
-    private @Nullable String note;
 
     /** The value of {@link EventDefinitions#changes} before the message was read. */
     private long changes;
@@ -58,7 +57,7 @@ public final class ParsedMessage {
             return fixed;
         } else if (result == null || !isCurrent(result)) {
             changes = definitions.changes();
-            result = noting(reader.readUnfiltered(channel, message));
+            result = reader.readUnfiltered(channel, message);
         }
         return result;
     }
@@ -68,20 +67,7 @@ public final class ParsedMessage {
      * body on each call.
      */
     public ReadResult resultWithBody() {
-        return noting(reader.readWithBody(channel, message));
-    }
-
-    /**
-     * Returns the {@linkplain ReadResult.Events#note note} of the last read result, which warns that the message was
-     * read only in part; null if there is none. Does not read the message again.
-     */
-    public @Nullable String note() {
-        return note;
-    }
-
-    private ReadResult noting(ReadResult reading) {
-        note = reading instanceof ReadResult.Events read ? read.note() : null;
-        return reading;
+        return reader.readWithBody(channel, message);
     }
 
     private boolean isCurrent(ReadResult known) {

@@ -15,11 +15,12 @@ public sealed interface ReadResult {
      *
      * @param hint why fields are missing or suspect, and how to fix that, without quoting values; null when there is
      *     nothing to report
-     * @param note a warning that the message was read only in part; unlike the rest of the hint, it stays in the inbox
-     *     row after the delivery. Usually null
+     * @param respeltKey the error of a message that has no correlation value only because it spells the key's name
+     *     differently. No receiver may get such a message. Usually null
      * @param envelopeId the source and id of a structured CloudEvent, if the channel deduplicates by them; else null
      */
-    record Events(List<EventInstance> events, @Nullable String hint, @Nullable String note, @Nullable String envelopeId)
+    record Events(
+            List<EventInstance> events, @Nullable String hint, @Nullable String respeltKey, @Nullable String envelopeId)
             implements ReadResult {}
 
     /**

@@ -62,9 +62,8 @@ public final class ManualDelivery {
             UnlockedBranches.check(locks);
             return search.appConsumers().handle(route.event);
         });
-        return RowChange.delivered(new Triggered(
-                        TriggeredReceivers.of(to, locks.callers()), MissingFields.hashesOf(List.of(target))))
-                .withNote(parsed.note());
+        return RowChange.delivered(
+                new Triggered(TriggeredReceivers.of(to, locks.callers()), MissingFields.hashesOf(List.of(target))));
     }
 
     private static void refuse(@Nullable Undelivered objection, String receiver) {

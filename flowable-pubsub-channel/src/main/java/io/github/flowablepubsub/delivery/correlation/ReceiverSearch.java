@@ -53,6 +53,9 @@ record ReceiverSearch(
         if (reading instanceof ReadResult.Events events) {
             Found found = find(events.events(), channel, waitingSince, wait, locks);
             Undelivered rejection = found.rejection();
+            if (rejection == null && events.respeltKey() != null) {
+                return new Found(Outcome.undelivered(Reason.NO_CORRELATION_VALUE, ErrorText.of(events.respeltKey())));
+            }
             String hint = events.hint();
             return rejection == null || hint == null ? found : new Found(rejection.withHint(hint));
         }

@@ -284,7 +284,7 @@ class StallAlertsTest {
                 app.inbound(", 'eventFilter': [{'path': '/auftragId'}]");
                 app.order(WAIT);
                 history = app.observe(StallAlertsTest::deliverAnOrder);
-                traffic = () -> app.publish("paid", "{'auftrag_id': '1'}");
+                traffic = () -> app.publish("paid", "{'order_id': '1'}");
                 traffic.run();
             }
             case UNIQUE_INSTANCE_EXISTS -> {
