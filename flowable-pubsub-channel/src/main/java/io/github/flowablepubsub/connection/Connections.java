@@ -3,6 +3,7 @@ package io.github.flowablepubsub.connection;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig.ConnectionSettings;
 import io.github.flowablepubsub.channel.DelegateExpressions;
+import io.github.flowablepubsub.store.Ownership;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ public final class Connections {
     private final ChannelCredentials credentials;
     private final AutoCreate autoCreate;
     private final DelegateExpressions beans;
+    private final Ownership ownership;
 
     public Connections(ConnectionSetup setup, DelegateExpressions beans) {
         this.app = setup.app();
@@ -26,6 +28,16 @@ public final class Connections {
         this.credentials = new ChannelCredentials(app.credentials(), setup.defaultCredentials(), beans);
         this.autoCreate = new AutoCreate(app, setup.autoCreate(), setup.autoCreateTopics());
         this.beans = beans;
+        this.ownership = new Ownership(app.projectId(), app.emulatorHost() != null);
+    }
+
+    public Ownership ownership() {
+        return ownership;
+    }
+
+    /** Has a channel's topic recorded before its first send, so that every later copy of the database knows it. */
+    public void wantTopic(String topic) {
+        ownership.want(app.fullTopicName(topic));
     }
 
     public DelegateExpressions beans() {

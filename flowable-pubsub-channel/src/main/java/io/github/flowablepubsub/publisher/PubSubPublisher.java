@@ -58,6 +58,14 @@ public final class PubSubPublisher {
     void publish(Connections connections, OutboundChannelConfig channel, List<PubsubMessage> messages, Sender sender) {
         PubSubConnection connection = connections.outbound(channel.key(), channel.connection());
         Destination destination = new Destination(connection, connection.fullTopicName(channel.topic()));
+        String refusal = connections.ownership().refusal(destination.topic());
+        if (refusal != null) {
+            throw new PublishException(
+                    PublishErrors.prefix(channel.key()) + ": " + refusal,
+                    null,
+                    channel.key(),
+                    retryFor(channel, sender));
+        }
         try {
             send(destination, channel, messages, sender);
         } catch (PublishException e) {
@@ -73,7 +81,7 @@ public final class PubSubPublisher {
     private void send(
             Destination destination, OutboundChannelConfig channel, List<PubsubMessage> messages, Sender sender) {
         Duration giveUpAfter = channel.publisher().giveUpAfter();
-        Duration retryFor = sender == Sender.JOB || sender == Sender.OUTBOX ? giveUpAfter : Duration.ZERO;
+        Duration retryFor = retryFor(channel, sender);
         // If Flowable retries the job, do not let the circuit breaker reject the send: each rejection would use up one
         // of the job's limited retries.
         boolean failsFast = sender != Sender.JOB_WITH_RETRY_CYCLE && !giveUpAfter.isZero();
@@ -104,6 +112,12 @@ public final class PubSubPublisher {
                     channel.key(),
                     failure.isTransient() ? retryFor : Duration.ZERO);
         }
+    }
+
+    private static Duration retryFor(OutboundChannelConfig channel, Sender sender) {
+        return sender == Sender.JOB || sender == Sender.OUTBOX
+                ? channel.publisher().giveUpAfter()
+                : Duration.ZERO;
     }
 
     private Result throughBreaker(

@@ -4,6 +4,7 @@ import com.google.api.gax.rpc.ApiException;
 import com.google.api.gax.rpc.PermissionDeniedException;
 import com.google.cloud.pubsub.v1.SubscriptionAdminClient;
 import com.google.cloud.pubsub.v1.TopicAdminClient;
+import com.google.common.collect.Comparators;
 import com.google.iam.v1.GetIamPolicyRequest;
 import com.google.iam.v1.Policy;
 import com.google.pubsub.v1.Subscription;
@@ -126,6 +127,7 @@ final class SubscriptionCheck {
             retryPolicy = Backoff.doubling(
                     Duration.ofSeconds(policy.getMinimumBackoff().getSeconds()),
                     Duration.ofSeconds(policy.getMaximumBackoff().getSeconds()));
+            connections.ownership().setRetention(name, replayable(subscription));
             List<String> found = findings(channel.config(), subscription);
             if (subscription.hasDeadLetterPolicy()) {
                 found.addAll(missingRoles(subscription, client, connection));
@@ -138,6 +140,15 @@ final class SubscriptionCheck {
             fatalFinding = whyNothingArrives(subscription);
             findings = List.copyOf(found);
         }
+    }
+
+    /** Returns for how long a seek can replay an acked message. */
+    static Duration replayable(Subscription subscription) {
+        long own = subscription.getRetainAckedMessages()
+                ? subscription.getMessageRetentionDuration().getSeconds()
+                : 0;
+        return Duration.ofSeconds(
+                Math.max(own, subscription.getTopicMessageRetentionDuration().getSeconds()));
     }
 
     static @Nullable String whyNothingArrives(Subscription subscription) {
@@ -188,20 +199,11 @@ final class SubscriptionCheck {
         Duration retention =
                 Duration.ofSeconds(subscription.getMessageRetentionDuration().getSeconds());
         Duration window = channel.policy().deduplication().window();
-        if (window.compareTo(retention) < 0) {
+        if (Comparators.max(window, replayable(subscription)).compareTo(retention) < 0) {
             findings.add("it keeps messages for " + DurationText.of(retention) + " and policy.deduplication.window is "
                     + DurationText.of(window)
                     + ", so a redelivery after that is taken for a new message. Set the window to "
                     + DurationText.of(retention)
-                    + " in the channel file");
-        }
-        Duration ofTopic = Duration.ofSeconds(
-                subscription.getTopicMessageRetentionDuration().getSeconds());
-        if (window.compareTo(ofTopic) < 0 && retention.compareTo(ofTopic) < 0) {
-            findings.add("its topic retains messages for " + DurationText.of(ofTopic)
-                    + " and policy.deduplication.window is " + DurationText.of(window)
-                    + ", so a seek can replay messages that are taken for new ones. Set the window to "
-                    + DurationText.of(ofTopic)
                     + " in the channel file");
         }
         if (ChannelOptions.of(channel).order().type() == KeySource.Type.ORDERING_KEY

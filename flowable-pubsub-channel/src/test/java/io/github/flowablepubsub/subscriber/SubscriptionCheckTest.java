@@ -6,6 +6,7 @@ import com.google.cloud.pubsub.v1.TopicAdminClient;
 import com.google.iam.v1.Binding;
 import com.google.iam.v1.Policy;
 import com.google.iam.v1.SetIamPolicyRequest;
+import com.google.protobuf.util.Durations;
 import com.google.pubsub.v1.BigtableConfig;
 import com.google.pubsub.v1.Subscription;
 import io.github.flowablepubsub.channel.ChannelConfig;
@@ -124,6 +125,17 @@ class SubscriptionCheckTest {
         assertThat(warnings("window", "{\"deduplication\": {\"window\": \"P6D\"}}", SubscriptionOptions.DEFAULT))
                 .singleElement()
                 .satisfies(line -> assertThat(line).contains("7 days", "policy.deduplication.window is 6 days"));
+    }
+
+    /** {@code ReplayTest} follows this time to a seek. The test server has no topic retention. */
+    @Test
+    void aTopicsRetentionMakesAckedMessagesReplayable() {
+        Subscription.Builder subscription =
+                Subscription.newBuilder().setMessageRetentionDuration(Durations.fromDays(7));
+        assertThat(SubscriptionCheck.replayable(subscription.build())).isZero();
+
+        subscription.setTopicMessageRetentionDuration(Durations.fromDays(31));
+        assertThat(SubscriptionCheck.replayable(subscription.build())).hasDays(31);
     }
 
     /** Calls the check directly, because the test server does not support some of these subscription settings. */

@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.flowable.engine.RuntimeService;
 import org.flowable.engine.TaskService;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -22,6 +23,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * Tests local mode: {@code flowable.pubsub.embedded.enabled} starts an embedded Pub/Sub server, to which a developer
@@ -70,6 +72,25 @@ class LocalModeTest {
                             "The Pub/Sub console is not served. It needs spring-boot-starter-actuator and a running web server");
         }
         assertThatThrownBy(() -> post(url, "{}")).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    @Tag("extended")
+    void localModeFailsStartUpOnADatabaseThatHasServedARealSubscription() {
+        String[] local = {
+            "spring.datasource.url=jdbc:h2:mem:served;DB_CLOSE_DELAY=-1",
+            "flowable.pubsub.embedded.enabled=true",
+            "flowable.pubsub.embedded.http-port=0"
+        };
+        try (CloudApp app = CloudApp.start(Map.of(), local)) {
+            app.context()
+                    .getBean(JdbcTemplate.class)
+                    .update("insert into FLW_PUBSUB_RESOURCE (NAME_, EMULATOR_, DATABASE_)"
+                            + " values ('projects/shop/subscriptions/payments', false, database())");
+        }
+
+        assertThatThrownBy(() -> CloudApp.start(Map.of(), local).close())
+                .hasStackTraceContaining("its database has served projects/shop/subscriptions/payments");
     }
 
     @Test
