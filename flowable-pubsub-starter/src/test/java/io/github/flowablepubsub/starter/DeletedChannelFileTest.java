@@ -150,20 +150,18 @@ class DeletedChannelFileTest {
     }
 
     @Test
-    void aChannelThatWasPausedAndThenDeletedHoldsTimersOnlyWhileAnotherNodeHasIt() throws IOException {
-        ConfigurableApplicationContext node;
+    void aChannelThatWasPausedAndThenDeletedDoesNotHoldTimersForGood() throws IOException {
         try (var old = release("payments")) {
             runtime(old).inbox().pause(PAYMENTS, Scope.CONSUMPTION, "erika", "obsolete");
             old.getBean(RepositoryService.class)
                     .createDeployment()
                     .addString("deadline.bpmn", WITH_DEADLINE)
                     .deploy();
-            node = release();
         }
-        try (node) {
+        try (var node = release()) {
             startOrder(node, "deadline", "1");
             await().until(() -> sql(node)
-                            .queryForList("select ID_ from ACT_RU_TIMER_JOB where LOCK_OWNER_ = 'pubsub-timer-hold'")
+                            .queryForList("select ID_ from ACT_RU_JOB where LOCK_OWNER_ = 'pubsub-timer-hold'")
                             .size()
                     == 1);
 
