@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that idle channels share threads and polling queries, so that each further channel adds almost no load. */
 @Tag("flat-cost")
 class IdleChannelsTest {
-    private static final int CHANNELS = 31;
+    private static final int CHANNELS = 33;
 
     @Test
     @Tag("extended")

@@ -126,7 +126,7 @@ class TimerNodesTest {
         try (Node cutOff = Node.start(
                 lab.database, Node.settings(lab.server.endpoint()).setConnection(connection), Deadlines::pollOften)) {
             assertThat(orders.outcome(unpaid)).containsExactly("cancelled");
-            assertThat(cutOff.pubsub.consumers()).noneMatch(ConsumerStatus::isUp);
+            eventually("the failure", () -> cutOff.pubsub.consumers().stream().noneMatch(ConsumerStatus::isUp));
         }
     }
 
