@@ -119,11 +119,11 @@ record AvroWalk(Decoder in, AvroResolution resolution, TreeVisitor visitor) {
         }
         for (Schema.Field field : fields.defaults()) {
             if (!fields.unknown().isEmpty()) {
-                visitor.doubt(
-                        field.name(),
-                        "the message's schema revision lacks " + field.name() + ", which gets its default. If "
-                                + String.join(" or ", fields.unknown())
-                                + " is another name for it, add that to its aliases");
+                String others = String.join(" or ", fields.unknown());
+                String hint = "the message's schema revision lacks " + field.name() + ", which gets its default. If "
+                        + others + " is another name for it, add that to its aliases. Otherwise append "
+                        + String.join(" and ", fields.unknown()) + " to the channel's schema, with a default";
+                visitor.renamed(field.name(), new Rename(hint, fields.unknown()));
             }
             visitor.beginDefault();
             defaultValue(field);

@@ -1,5 +1,7 @@
 package io.github.flowablepubsub.reading;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.github.flowablepubsub.Internal;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,6 +20,9 @@ public abstract class Body {
      * not quote the value.
      */
     final Map<Location, String> doubts = new HashMap<>();
+
+    /** The doubts that concern a renamed field of an Avro or Protobuf schema. */
+    final SetMultimap<Location, Rename> renames = LinkedHashMultimap.create();
 
     Body() {}
 

@@ -115,11 +115,14 @@ final class ProtobufSchema extends TopicSchema {
         return new ProtobufSchema(written == null ? declared : new Declared(written, writer.types()), declared);
     }
 
+    String typeName() {
+        return main.type().getFullName();
+    }
+
     /**
      * Returns whether the {@code .proto} file declares message types other than this type and the types that its fields
      * use.
      */
-    @Override
     boolean hasOtherMessageTypes() {
         Set<Descriptor> parts = new HashSet<>();
         collectParts(main.type(), parts);

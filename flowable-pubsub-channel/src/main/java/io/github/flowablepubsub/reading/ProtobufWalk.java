@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -67,11 +68,13 @@ final class ProtobufWalk {
         BitSet filled = new BitSet();
         for (FieldDescriptor field : writer.getFields()) {
             FieldDescriptor target = ProtobufFields.counterpart(field, main);
-            if (unknownBeside.containsKey(field)) {
-                doubt(
-                        target,
-                        "the body lacks " + field.getName() + ", but has the unknown field " + unknownBeside.get(field)
-                                + ". If the field was renamed, add the message's revision to schema.revisions");
+            OneofDescriptor choice = field.getContainingOneof();
+            if (unknownBeside.containsKey(field) && (choice == null || !message.hasOneof(choice))) {
+                String hint = "the body lacks " + field.getName() + ", but has the unknown field "
+                        + unknownBeside.get(field)
+                        + ". If that is a new field, add it to the channel's schema. If it is"
+                        + " another name, add the message's revision to schema.revisions";
+                renamed(target, new Rename(hint, List.of()));
             }
             if (hasValue(message, field)) {
                 visitor.nextIsAlsoNamed(ProtobufFields.otherNames(field, target));
@@ -96,10 +99,11 @@ final class ProtobufWalk {
                 if (!filled.get(field.getIndex())
                         && other != null
                         && ProtobufFields.counterpart(other, main).equals(other)) {
-                    doubt(
-                            field,
-                            "the message's schema revision has " + other.getName() + ", of another type, in place of "
-                                    + field.getName() + ". If it is the same field, declare both in the event");
+                    String hint = "the message's schema revision has " + other.getName()
+                            + ", of another type, in place of " + field.getName()
+                            + ". If it is the same field, list both paths in mapping.fields. Otherwise give the event"
+                            + " a field for each";
+                    renamed(field, new Rename(hint, List.of(other.getName())));
                 }
                 if (!filled.get(field.getIndex()) && hasValue(defaults, field)) {
                     visitor.nextIsAlsoNamed(ProtobufFields.otherNames(field, field));
@@ -137,9 +141,9 @@ final class ProtobufWalk {
         return read;
     }
 
-    private void doubt(FieldDescriptor field, String hint) {
-        visitor.doubt(field.getName(), hint);
-        visitor.doubt(field.getJsonName(), hint);
+    private void renamed(FieldDescriptor field, Rename rename) {
+        visitor.renamed(field.getName(), rename);
+        visitor.renamed(field.getJsonName(), rename);
     }
 
     private static boolean hasValue(Message message, FieldDescriptor field) {

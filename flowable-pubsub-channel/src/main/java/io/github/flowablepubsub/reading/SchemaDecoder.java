@@ -52,9 +52,21 @@ public record SchemaDecoder(
         return events.getOrDefault(eventKey, this);
     }
 
-    /** Returns whether the schema's file has another message type that may be the whole body of a message. */
-    public boolean hasOtherMessageTypes() {
-        return schema.hasOtherMessageTypes();
+    /**
+     * Checks that the Protobuf type of an event is known. A body does not name its type, and is rarely unreadable as
+     * another type. The main type needs no setting if the event is named like it, or if it is the file's only type and
+     * Pub/Sub has validated the message, because a topic's schema has one type.
+     *
+     * @throws UnreadableException if the message may be of another type than the main one
+     */
+    public void requireMessageType(String eventKey, Map<String, String> attributes) {
+        if (schema instanceof ProtobufSchema main
+                && !events.containsKey(eventKey)
+                && !eventKey.equals(main.typeName())
+                && (!attributes.containsKey(ENCODING) || main.hasOtherMessageTypes())) {
+            throw new UnreadableException("Event " + eventKey + " has no Protobuf message type, and a wrong one would"
+                    + " misread it. Set schema.events." + eventKey + ".messageType, also if it is " + main.typeName());
+        }
     }
 
     @Override

@@ -5,9 +5,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,9 @@ final class Selection extends TreeVisitor {
         /** A warning that the value read, or a part of it, may differ from what the publisher meant. */
         @Nullable
         String doubt;
+
+        /** The members that may have been renamed: this one, or any inside its value. */
+        final Set<Rename> renames = new LinkedHashSet<>();
 
         long firstToken;
         long lastToken;
@@ -147,13 +152,25 @@ final class Selection extends TreeVisitor {
 
     @Override
     void doubt(@Nullable String name, String hint) {
-        open.forEach(slots -> slots.forEach(slot -> slot.doubt = hint));
+        mark(name, slot -> slot.doubt = hint);
+    }
+
+    @Override
+    void renamed(String name, Rename rename) {
+        mark(name, slot -> {
+            slot.doubt = rename.hint();
+            slot.renames.add(rename);
+        });
+    }
+
+    /** Marks the slots of a member of the current object, and those of all values that contain it. */
+    private void mark(@Nullable String name, Consumer<Slot> mark) {
+        open.forEach(slots -> slots.forEach(mark));
         if (skippedDepth == 0 && name != null && !open.isEmpty()) {
-            children(name).forEach(slot -> slot.doubt = hint);
+            children(name).forEach(mark);
         }
     }
 
-    /** Returns the slots that receive a value. {@code text} is null for an object or an array. */
     private List<Slot> enter(@Nullable String name, Kind kind, @Nullable Supplier<String> text) {
         if (skippedDepth > 0) {
             return List.of();

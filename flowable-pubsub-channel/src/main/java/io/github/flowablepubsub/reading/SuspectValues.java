@@ -29,7 +29,7 @@ final class SuspectValues {
                     name,
                     name + " has whitespace around its value, which correlation does not ignore; fix the "
                             + target.or(body instanceof XmlBody ? ", or map the field with normalize-space()" : ""));
-        } else if (location != null && body.doubts.containsKey(location)) {
+        } else if (location != null && body.doubts.containsKey(location) && !body.renames.containsKey(location)) {
             hints.put(name, name + " may be wrong: " + body.doubts.get(location));
         } else if (field.isFullPayload() && value != null && DebeziumValues.hasPlaceholder(value)) {
             hints.put(name, name + " has " + DebeziumValues.PLACEHOLDER_AND_FIX);

@@ -55,11 +55,6 @@ public abstract class TopicSchema {
      */
     abstract TopicSchema withMessageType(String name);
 
-    /** Returns whether the schema's file has another message type that may be the whole body of a message. */
-    boolean hasOtherMessageTypes() {
-        return false;
-    }
-
     /**
      * Returns whether the schema allows a value at a path, given as member names and indexes. Returns true if the
      * schema can't tell, as for the keys of a map.

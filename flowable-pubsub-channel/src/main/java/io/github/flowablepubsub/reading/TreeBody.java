@@ -84,6 +84,7 @@ class TreeBody extends Body {
         slots.forEach((location, slot) -> {
             if (slot.doubt != null) {
                 doubts.put(location, slot.doubt);
+                renames.putAll(location, slot.renames);
             }
             if (slot.kind != null) {
                 String text = slot.kind == Kind.NULL ? null : slot.text;

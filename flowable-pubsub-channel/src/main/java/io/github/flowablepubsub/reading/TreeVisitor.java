@@ -90,6 +90,9 @@ class TreeVisitor {
      */
     void doubt(@Nullable String name, String hint) {}
 
+    /** Reports that the current object lacks a member, which may have been renamed. */
+    void renamed(String name, Rename rename) {}
+
     void onBegin(@Nullable String name, Kind kind) {}
 
     void onEnd() {}

@@ -87,6 +87,37 @@ class AvroResolutionTest {
     }
 
     @Test
+    void aDefaultThatMayHideARenameParksTheMessageUntilTheSchemaKnowsTheOtherField() {
+        String id = "{'name': 'id', 'type': 'string'}, ";
+        String amount = id + "{'name': 'amount', 'type': 'long', 'default': 0";
+        Schema main = avro("", amount + "}");
+        Schema renamed = avro("", id + "{'name': 'total', 'type': 'long'}");
+        String body = "{'id': 'A', 'total': 30}";
+
+        assertThat(read(channel("amount:long", main, renamed), body))
+                .contains("lacks amount", "If total is", "aliases", "append");
+        assertThat(read(channel("amount:long", avro("", amount + ", 'aliases': ['total']}"), renamed), body))
+                .isEqualTo("{amount=30}");
+        Schema appended = avro("", amount + "}, {'name': 'total', 'type': 'long', 'default': 0}");
+        assertThat(read(channel("amount:long", appended, renamed), body)).isEqualTo("{amount=0}");
+
+        assertThat(read(channel("id:string", main, renamed), body)).isEqualTo("{id=A}");
+        assertThat(read(channel("amount:long total:long", main, renamed), body)).isEqualTo("{amount=0, total=30}");
+        assertThat(read(channel("amount:long", main, avro("", "{'name': 'id', 'type': 'string'}")), "{'id': 'A'}"))
+                .isEqualTo("{amount=0}");
+    }
+
+    @Test
+    void aRenameInsideAJsonFieldParksTheMessage() {
+        String lines = "{'name': 'lines', 'type': {'type': 'array', 'items':"
+                + " {'type': 'record', 'name': 'Line', 'fields': [{'name': '%s', 'type': 'long', 'default': 0}]}}}";
+        var channel = channel("lines:json", avro("", lines.formatted("amount")), avro("", lines.formatted("total")));
+
+        assertThat(read(channel, "{'lines': [{'total': 30}]}")).contains("Field lines", "lacks amount");
+        assertThat(read(channel, "{'lines': []}")).isEqualTo("{lines=[]}");
+    }
+
+    @Test
     void aDeclaredSizeLargerThanTheBodyIsRejectedWithoutAllocatingIt() {
         Schema main = avro("", "{'name': 'a', 'type': {'type': 'bytes', 'logicalType': 'big-decimal'}}");
         Schema huge = avro("", "{'name': 'a', 'type': {'type': 'fixed', 'name': 'F', 'size': 2000000000}}");
@@ -109,10 +140,8 @@ class AvroResolutionTest {
             'v', 'type': ['null', DATE] | {'type': 'bytes', 'logicalType': 'big-decimal'} | {'v': {'int': 1}} | another logical type
             'v', 'type': 'long' | DATE | {'v': 1} | has long where the channel's schema has date
             'v', 'type': DATE | 'string' | {'v': 1} | has date where the channel's schema has string
-            'amount', 'type': 'long' | 'long', 'default': 0 | {'amount': 1} | If amount is
             """)
-    void aFieldWhoseLogicalTypeChangedOrWhoseDefaultMayHideARenameIsReported(
-            String written, String declared, String body, String expected) {
+    void aFieldWhoseLogicalTypeChangedIsReported(String written, String declared, String body, String expected) {
         String date = "{'type': 'int', 'logicalType': 'date'}";
         var channel = channel(
                 "v:string",

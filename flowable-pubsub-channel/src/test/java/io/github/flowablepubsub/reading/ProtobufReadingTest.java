@@ -267,30 +267,48 @@ class ProtobufReadingTest {
     }
 
     @Test
-    void readingDifferentEventsAsTheSameProtobufTypeWarnsOnceUnlessConfiguredPerEvent() {
-        FileDescriptor oneType = proto("proto3", "Line: int32 n 1", "Order: string id 1, Line line 2");
-        String byAttribute = ", 'eventKeyAttribute': 'type'";
-        var two = lab.channel("id:string", options(TWO_TYPES, "") + byAttribute);
-        var one = lab.channel("id:string", options(oneType, "") + byAttribute);
-        var listed = lab.channel(
-                "id:string", options(TWO_TYPES, ", 'events': {'EVENT': {'messageType': 'shop.Order'}}") + byAttribute);
-        try (LogLines log = new LogLines()) {
-            readAs(one, one);
-            readAs(listed, listed);
-            readAs(listed, one);
-            assertThat(warnings(log, "schema.events")).isEmpty();
+    void anEventThatAnAttributeNamesIsParkedUntilItHasItsOwnProtobufType() {
+        FileDescriptor file =
+                proto("proto3", "Order: string id 1, int64 cents 2", "Refund: string id 1, int64 cents 3");
+        String event = deployedEvent("id:string cents:long");
+        byte[] refund = message(file, "Refund", "{'id': 'A', 'cents': 30}").toByteArray();
+        Map<String, String> attributes = Map.of("type", event);
 
-            readAs(two, two);
-            readAs(two, one);
-            assertThat(warnings(log, "schema.events")).hasSize(1);
-            readAs(one, two);
-            assertThat(warnings(log, "schema.events")).hasSize(2);
-        }
+        assertThat(byAttribute(file, "").read(refund, attributes).text())
+                .contains("schema.events." + event + ".messageType", "shop.Order");
+        assertThat(byAttribute(file, ", 'events': {'" + event + "': {'messageType': 'shop.Refund'}}")
+                        .read(refund, attributes)
+                        .text())
+                .isEqualTo("{id=A, cents=30}");
     }
 
-    private static void readAs(ReaderLab.Channel channel, ReaderLab.Channel event) {
-        Map<String, String> attributes = Map.of("type", event.registered().id().key());
-        assertThat(channel.read(new byte[] {10, 1, 'A'}, attributes).text()).isEqualTo("{id=A}");
+    @Test
+    void eventsShareAProtobufTypeIfTheChannelOrTheTopicsSchemaSaysSo() {
+        FileDescriptor oneType = proto("proto3", "Line: int32 n 1", "Order: string id 1, Line line 2");
+        String event = deployedEvent("id:string");
+        byte[] body = {10, 1, 'A'};
+        Map<String, String> named = Map.of("type", event);
+        Map<String, String> validated = Map.of("type", event, "googclient_schemaencoding", "BINARY");
+        var unlisted = byAttribute(oneType, "");
+        var listed = byAttribute(oneType, ", 'events': {'" + event + "': {'messageType': 'shop.Order'}}");
+
+        assertThat(unlisted.read(body, named).parked()).isTrue();
+        assertThat(byAttribute(TWO_TYPES, "").read(body, validated).parked()).isTrue();
+        assertThat(List.of(
+                        listed.read(body, named),
+                        unlisted.read(body, validated),
+                        unlisted.read(
+                                body, Map.of("type", unlisted.registered().id().key())),
+                        unlisted.read(body)))
+                .allSatisfy(result -> assertThat(result.text()).isEqualTo("{id=A}"));
+    }
+
+    private String deployedEvent(String fields) {
+        return lab.channel(fields, "").registered().id().key();
+    }
+
+    private ReaderLab.Channel byAttribute(FileDescriptor file, String moreOfSchema) {
+        return lab.channel("id:string", options(file, moreOfSchema) + ", 'eventKeyAttribute': 'type'");
     }
 
     @Test
@@ -329,24 +347,42 @@ class ProtobufReadingTest {
     }
 
     @Test
-    void aRenamedFieldThatFallsBackToItsDefaultLogsAWarningOnlyIfTheEventUsesIt() {
+    void inJsonEncodingAFieldThatMayBeRenamedParksTheMessageUntilTheChannelKnowsTheRevision() {
         FileDescriptor main = proto("proto3", "Line: int64 net_cents 1", "Order: string id 1, Line line 2");
-        FileDescriptor old = proto("proto3", "Line: string amount 1", "Order: string id 1, Line line 2");
         String order = "{'id': 'A', 'line': {'amount': '1999'}}";
-        String listed = options(main, ", 'revisions': {'other': '" + resource(old) + "'}");
-        try (LogLines log = new LogLines()) {
-            read(channel("id:string", main), old, "JSON", order);
-            read(channel("line:json", main), old, "JSON", "{'id': 'A', 'line': {'netCents': 0, 'more': 1}}");
-            assertThat(warnings(log, "net_cents")).isEmpty();
+        assertThat(read(channel("line:json", main), main, "JSON", order))
+                .contains("Field line", "lacks net_cents", "unknown field amount", "schema.revisions");
 
-            read(channel("line:json", main), old, "JSON", order);
-            read(
-                    lab.channel("n:long", listed + ", 'mapping': {'fields': {'n': '/line/netCents'}}"),
-                    old,
-                    "BINARY",
-                    order);
-            assertThat(warnings(log, "net_cents")).hasSize(2).allMatch(line -> line.contains("amount"));
-        }
+        Map.of(
+                        "int64 amount 1",
+                        "{'net_cents':1999}",
+                        "int64 net_cents 1, int64 amount 2",
+                        "{'net_cents':0,'amount':1999}")
+                .forEach((line, expected) -> {
+                    FileDescriptor revision = proto("proto3", "Line: " + line, "Order: string id 1, Line line 2");
+                    var listed = lab.channel(
+                            "line:json", options(main, ", 'revisions': {'other': '" + resource(revision) + "'}"));
+                    assertThat(read(listed, revision, "JSON", order)).isEqualTo("{line=" + expected + "}");
+                });
+        assertThat(read(channel("id:string", main), main, "JSON", order)).isEqualTo("{id=A}");
+        assertThat(read(channel("line:json", main), main, "JSON", "{'line': {'netCents': 0, 'more': 1}}"))
+                .isEqualTo("{line={'net_cents':0}}");
+    }
+
+    @Test
+    void aFieldThatIsRenamedAndRetypedParksTheMessageUntilTheChannelReadsBothNames() {
+        FileDescriptor main = proto("proto3", "Order: string id 1, int64 net_cents 2");
+        FileDescriptor old = proto("proto3", "Order: string id 1, string gross_amount 2");
+        String order = "{'id': 'A', 'grossAmount': '1999'}";
+        String listed = options(main, ", 'revisions': {'other': '" + resource(old) + "'}");
+        String bothPaths = ", 'mapping': {'fields': {'netCents': ['/netCents', '/grossAmount']}}";
+
+        assertThat(read(lab.channel("netCents:long", listed), old, "BINARY", order))
+                .contains("gross_amount", "in place of net_cents", "mapping.fields");
+        assertThat(read(lab.channel("netCents:long", listed + bothPaths), old, "BINARY", order))
+                .isEqualTo("{netCents=1999}");
+        assertThat(read(lab.channel("netCents:long grossAmount:string", listed), old, "BINARY", order))
+                .isEqualTo("{netCents=0, grossAmount=1999}");
     }
 
     @Test

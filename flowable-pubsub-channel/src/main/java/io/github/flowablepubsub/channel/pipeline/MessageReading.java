@@ -146,8 +146,8 @@ final class MessageReading {
             detection.body().validate();
             return new ReadResult.UnknownEvent(key, Strings.nullToEmpty(tenantId));
         }
-        if (protobuf != null) {
-            warn.protobuf.checkMessageType(channel, protobuf, message, key);
+        if (protobuf != null && key.equals(named) && !key.equals(config.fixedEvent())) { // an attribute names it
+            protobuf.requireMessageType(key, message.attributes());
         }
         return readEvent(detection, definition, tenantId);
     }
@@ -172,6 +172,7 @@ final class MessageReading {
             fields.checkNoBatch();
         }
         Map<String, FieldHint> missing = filledByBean ? Map.of() : fields.diagnose(expected);
+        fields.checkRenames(expected);
         fields.checkRequired(expected);
         String respeltKey = filledByBean ? null : checkSpelling(definition, fields);
         Map<String, String> suspect = fields.suspectValues();

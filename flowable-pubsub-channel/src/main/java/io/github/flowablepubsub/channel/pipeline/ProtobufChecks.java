@@ -3,12 +3,9 @@ package io.github.flowablepubsub.channel.pipeline;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.reading.FixTarget;
-import io.github.flowablepubsub.reading.SchemaDecoder;
 import io.github.flowablepubsub.reading.UnreadableException;
 import io.github.flowablepubsub.support.LogLimit;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.model.EventPayload;
@@ -23,41 +20,8 @@ final class ProtobufChecks {
     private final Logger log;
     private final LogLimit<String> onlyDefaults = LogLimit.once();
 
-    /**
-     * The event keys, taken from a message attribute, whose messages were decoded with the channel's main Protobuf
-     * type.
-     */
-    private final Set<String> ofMainType = new TreeSet<>();
-
-    private boolean warnedOfMainType;
-
     ProtobufChecks(Logger log) {
         this.log = log;
-    }
-
-    /**
-     * Warns once if several events, named by an attribute, are all read with the main Protobuf type although they may
-     * need different types.
-     */
-    synchronized void checkMessageType(
-            RegisteredChannel channel, SchemaDecoder decoder, Incoming message, String eventKey) {
-        String attribute = channel.config().eventKeyAttribute();
-        if (warnedOfMainType
-                || attribute == null
-                || !message.attributes().containsKey(attribute)
-                || decoder.events().containsKey(eventKey)
-                || !ofMainType.add(eventKey)) {
-            return;
-        }
-        warnedOfMainType = ofMainType.size() > 1 || (decoder.events().isEmpty() && decoder.hasOtherMessageTypes());
-        if (warnedOfMainType) {
-            log.warn(
-                    "Channel {} takes its events from attribute {}, but reads {} with its one main Protobuf message type."
-                            + " A message of another type would be misread. Set schema.events.KEY.messageType for each event",
-                    channel.id(),
-                    attribute,
-                    ofMainType);
-        }
     }
 
     /**
