@@ -24,6 +24,6 @@ public interface ReceivedMessage {
     /** Returns the Pub/Sub message id, which is the same each time the message is offered. */
     String messageId();
 
-    /** Returns the tenant that the channel has detected; empty if there is none. */
+    /** Returns the tenant that the channel has detected, or else is deployed in; empty if there is none. */
     String tenantId();
 }

@@ -31,9 +31,22 @@ public record RegisteredChannel(
         return new RegisteredChannel(id, config, options, model, others, lacksFile);
     }
 
+    /**
+     * Returns the tenant in which the channel is deployed, if the channel detects none; otherwise empty. Its messages
+     * belong to that tenant.
+     */
+    public String impliedTenant() {
+        return config.hasTenants() ? "" : id.tenantId();
+    }
+
+    /** Returns the tenant of all the channel's messages; null if they have none, or each names its own. */
+    public @Nullable String fixedTenant() {
+        return impliedTenant().isEmpty() ? config.fixedTenant() : impliedTenant();
+    }
+
     /** Returns whether the channel is deployed for this tenant or for none, or gives its events a tenant itself. */
     public boolean isMeantFor(String tenant) {
-        return id.tenantId().isEmpty() || id.tenantId().equals(tenant) || config.hasTenants();
+        return impliedTenant().isEmpty() || impliedTenant().equals(tenant);
     }
 
     public ChannelCoverage coverage() {

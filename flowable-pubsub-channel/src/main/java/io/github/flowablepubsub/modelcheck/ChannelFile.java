@@ -122,7 +122,7 @@ public sealed interface ChannelFile {
          */
         @Nullable
         String fixedTenant() {
-            return config().fixedTenant();
+            return registered.fixedTenant();
         }
 
         boolean listsMessageFor(String eventKey) {

@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
 import org.flowable.eventregistry.model.EventModel;
 import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +76,7 @@ record MessageDrafts(EventDefinitions definitions) {
         EventModel model = null;
         String whyNoModel = "No event definition has the key " + Texts.printable(event);
         try {
-            model = definitions.modelOf(new EventInstanceImpl(event, List.of(), awaited.tenant()));
+            model = definitions.modelOf(channel, event, awaited.tenant());
         } catch (UnreadableException e) {
             whyNoModel = String.valueOf(e.getMessage());
         }

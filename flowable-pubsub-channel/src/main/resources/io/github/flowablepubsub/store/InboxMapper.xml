@@ -438,19 +438,23 @@
         from ${prefix}FLW_PUBSUB_LANE <include refid="ofLane"/>
     </select>
 
+    <!-- Earlier releases stored no tenant for a message that has the tenant of its channel. -->
+    <sql id="tenant">coalesce(nullif(TENANT_ID_, ''), CHANNEL_TENANT_ID_)</sql>
+
     <!--
         Earlier messages with a row's event and correlation key. Reads at most 100 rows, to keep parking cheap on a busy
         key.
     -->
     <sql id="predecessors">
         <include refid="pubsub.select"/> n.ID_, n.MESSAGE_ID_, n.FINISHED_AT_ from (
-            select ID_, MESSAGE_ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, TENANT_ID_, EVENT_KEY_, STATE_, REASON_, FINISHED_BY_,
+            select ID_, MESSAGE_ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, <include refid="tenant"/> TENANT_ID_,
+                EVENT_KEY_, STATE_, REASON_, FINISHED_BY_,
                 <include refid="pubsub.micros"><property name="column"
                     value="(case when STATE_ = 'DONE' and NEXT_ATTEMPT_ > FINISHED_AT_ then NEXT_ATTEMPT_ else FINISHED_AT_ end)"/></include> FINISHED_AT_
             from ${prefix}FLW_PUBSUB_INBOX where CORRELATION_KEY_ = #{correlationKey} and ID_ &lt; #{id}
             order by CORRELATION_KEY_ desc, ID_ desc limit 100) n
         where n.CHANNEL_KEY_ = #{channelKey} and n.CHANNEL_TENANT_ID_ = #{channelTenantId}
-            and n.TENANT_ID_ = (select TENANT_ID_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id})
+            and n.TENANT_ID_ = (select <include refid="tenant"/> from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id})
             and n.EVENT_KEY_ = #{eventKey}
     </sql>
 

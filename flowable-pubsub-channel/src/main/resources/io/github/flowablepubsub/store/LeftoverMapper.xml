@@ -2,8 +2,10 @@
 <!DOCTYPE mapper PUBLIC "-//mybatis.org//DTD Mapper 3.0//EN" "http://mybatis.org/dtd/mybatis-3-mapper.dtd">
 <mapper namespace="io.github.flowablepubsub.store.LeftoverMapper">
 
+    <sql id="tenant"><include refid="io.github.flowablepubsub.store.InboxMapper.tenant"/> TENANT_ID_</sql>
+
     <sql id="rows">
-        select ID_, CHANNEL_KEY_, TENANT_ID_, EVENT_KEY_, STATE_, REASON_, TRIGGERED_, PUBLISHED_AT_, NEXT_ATTEMPT_
+        select ID_, CHANNEL_KEY_, <include refid="tenant"/>, EVENT_KEY_, STATE_, REASON_, TRIGGERED_, PUBLISHED_AT_, NEXT_ATTEMPT_
         from ${prefix}FLW_PUBSUB_INBOX
     </sql>
 
@@ -22,7 +24,7 @@
             union all
             select * from (<include refid="rows"/> where INSTANCE_ID_ = #{instance} limit 100) own_${i}
             </foreach>) n
-        join (select TENANT_ID_, CHANNEL_KEY_, EVENT_KEY_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{row}) t
+        join (select <include refid="tenant"/>, CHANNEL_KEY_, EVENT_KEY_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{row}) t
             on t.TENANT_ID_ = n.TENANT_ID_
         where n.EVENT_KEY_ is not null and n.NEXT_ATTEMPT_ is not null
             and (n.STATE_ = 'DONE' and n.REASON_ is null

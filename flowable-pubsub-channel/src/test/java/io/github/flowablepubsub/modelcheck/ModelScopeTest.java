@@ -175,6 +175,15 @@ class ModelScopeTest {
     }
 
     @Test
+    void aTenantsChannelIsCheckedAgainstItsOwnEventOrTheSharedOne_butNotAnotherTenants() {
+        shop.deployFor("a", fixed("paid", ""), order(waitFor("wait"))).deployFor("b", PAID, UNCORRELATED);
+        assertThat(shop.found()).contains("UNKNOWN_EVENT:in-paid");
+
+        shop.deploy(PAID);
+        assertThat(shop.found()).isEmpty();
+    }
+
+    @Test
     void anEventOfTheDefaultTenantIsReportedAsUnknownToOtherTenantsUnlessFallbackIsEnabled() {
         shop.deploy(ofTenant("a"), PAID, order(waitFor("wait")));
         assertThat(shop.found()).containsExactly("UNKNOWN_EVENT:in-paid");

@@ -186,7 +186,11 @@ final class Cluster implements AutoCloseable {
     }
 
     void deploy(Map<String, String> filesByKey, int node) {
-        var deployment = node(node).events().createDeployment();
+        deploy("", filesByKey, node);
+    }
+
+    private void deploy(String tenant, Map<String, String> filesByKey, int node) {
+        var deployment = node(node).events().createDeployment().tenantId(tenant);
         filesByKey.forEach((key, file) -> deployment.addChannelDefinition(key + ".channel", file));
         channelDeployments.add(deployment.deploy().getId());
         detectChanges();
@@ -194,9 +198,14 @@ final class Cluster implements AutoCloseable {
 
     /** Plays a scenario on a channel whose messages are all of one event, and cleans up unless it fails. */
     void withChannel(String channel, String policy, String event, int node, Runnable scenario) {
+        withChannel("", channel, policy, event, node, scenario);
+    }
+
+    void withChannel(String tenant, String channel, String policy, String event, int node, Runnable scenario) {
         server.createTopic(channel);
         server.createSubscription(channel, channel);
         deploy(
+                tenant,
                 Map.of(channel, Models.channel(channel, channel, policy, "{\"fixedValue\": \"" + event + "\"}", "")),
                 node);
 

@@ -182,6 +182,13 @@ class SystemTest {
     }
 
     @TestFactory
+    Stream<DynamicTest> aTenantsChannelBooksOnlyItsOwnOrders() {
+        return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 6)
+                .mapToObj(seed -> DynamicTest.dynamicTest(
+                        "seed " + seed, () -> playRace(node -> {}, nodes -> new TenantChannels(nodes, seed).play())));
+    }
+
+    @TestFactory
     Stream<DynamicTest> noLeftoverReachesTheNextInstanceOfItsKey() {
         return seeds().filter(seed -> seed % HISTORIES_PER_STREAM == 13)
                 .mapToObj(seed -> DynamicTest.dynamicTest(

@@ -1,6 +1,8 @@
 package io.github.flowablepubsub.channel.pipeline;
 
+import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.model.definitions.LatestDefinitions;
 import io.github.flowablepubsub.model.definitions.StoredEvents;
 import io.github.flowablepubsub.model.definitions.UnreadableDefinitions;
@@ -8,9 +10,11 @@ import io.github.flowablepubsub.reading.UnreadableException;
 import io.github.flowablepubsub.store.DatabaseFailures;
 import io.github.flowablepubsub.store.StoredDefinition;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,7 +51,8 @@ public final class EventDefinitions {
      */
     record Known(String id, EventModel model, @Nullable String parentDeploymentId) {}
 
-    private record Event(String key, String tenantId) {}
+    /** With {@code impliedTenant}, the tenant is that of the event's channel. */
+    private record Event(String key, String tenantId, boolean impliedTenant) {}
 
     private record Answer(Known known, long asked, long refreshes) {}
 
@@ -70,7 +75,14 @@ public final class EventDefinitions {
 
     /** Returns the definition of an event; null if it is not deployed. */
     public @Nullable EventModel modelOf(EventInstance event) {
-        Known known = find(event.getEventKey(), event.getTenantId());
+        Known known = find(new Event(
+                event.getEventKey(), Strings.nullToEmpty(event.getTenantId()), event instanceof EventOfChannelTenant));
+        return known == null ? null : known.model();
+    }
+
+    /** Returns the definition that a channel uses for a tenant's event; null if it is not deployed. */
+    public @Nullable EventModel modelOf(RegisteredChannel channel, String eventKey, String tenantId) {
+        Known known = find(channel, eventKey, tenantId);
         return known == null ? null : known.model();
     }
 
@@ -111,22 +123,29 @@ public final class EventDefinitions {
     }
 
     /**
-     * Returns the latest definition of an event; null if there is none.
+     * Returns the latest definition of a channel's event; null if there is none.
      *
-     * @param tenantId null or empty if the event has no tenant
+     * @param tenantId the tenant that the channel has detected; null or empty if there is none
      * @throws UnreadableException if the definition can't be read
      * @throws DefinitionsUnavailableException if the database fails
      */
     @Nullable
-    Known find(String eventKey, @Nullable String tenantId) {
+    Known find(RegisteredChannel channel, String eventKey, @Nullable String tenantId) {
+        return find(
+                channel.impliedTenant().isEmpty()
+                        ? new Event(eventKey, Strings.nullToEmpty(tenantId), /* impliedTenant= */ false)
+                        : new Event(eventKey, channel.impliedTenant(), /* impliedTenant= */ true));
+    }
+
+    private @Nullable Known find(Event event) {
         try {
-            return find(new Event(eventKey, tenantId == null ? "" : tenantId));
+            return cachedOrLatest(event);
         } catch (RuntimeException e) {
             throw DatabaseFailures.isDatabasesFault(e) ? new DefinitionsUnavailableException(e) : e;
         }
     }
 
-    private @Nullable Known find(Event event) {
+    private @Nullable Known cachedOrLatest(Event event) {
         long now = System.nanoTime();
         long refreshed = refreshes.get();
         Answer before = answers.get(event);
@@ -148,7 +167,7 @@ public final class EventDefinitions {
         }
         Known known = before != null && same ? before.known() : read(latest);
         if (known == null) {
-            return find(event); // deleted since the query, so an older version may apply
+            return cachedOrLatest(event); // deleted since the query, so an older version may apply
         }
         answers.put(event, new Answer(known, now, refreshed));
         return known;
@@ -173,24 +192,26 @@ public final class EventDefinitions {
 
     /**
      * Queries the event's latest definition in the event's tenant. Falls back to the default tenant if
-     * {@code fallbackToDefaultTenant} is set. An event without a tenant falls back to a tenant's definition if exactly
-     * one tenant defines the event.
+     * {@code fallbackToDefaultTenant} is set, and for a channel's implied tenant to the definition without a tenant. An
+     * event without a tenant falls back to a tenant's definition if exactly one tenant defines the event.
      */
     private @Nullable StoredDefinition latest(Event event) {
-        boolean ofTenant = !event.tenantId().isEmpty();
-        StoredDefinition own = LatestDefinitions.ofTenant(registry, Kind.EVENT, event.key(), event.tenantId())
-                .orElse(null);
-        if (own != null) {
-            return own;
+        Set<String> tenants = new LinkedHashSet<>(List.of(event.tenantId()));
+        if (!event.tenantId().isEmpty() && registry.isFallbackToDefaultTenant()) {
+            tenants.add(Strings.nullToEmpty(registry.getDefaultTenantProvider()
+                    .getDefaultTenant(event.tenantId(), ScopeTypes.EVENT_REGISTRY, event.key())));
         }
-        if (ofTenant) {
-            String other = registry.isFallbackToDefaultTenant()
-                    ? registry.getDefaultTenantProvider()
-                            .getDefaultTenant(event.tenantId(), ScopeTypes.EVENT_REGISTRY, event.key())
-                    : event.tenantId();
-            return event.tenantId().equals(other) ? null : latest(new Event(event.key(), other == null ? "" : other));
+        if (event.impliedTenant()) {
+            tenants.add("");
         }
-        List<StoredDefinition> anyones = LatestDefinitions.withKey(registry, Kind.EVENT, event.key());
+        for (String tenant : tenants) {
+            Optional<StoredDefinition> found = LatestDefinitions.ofTenant(registry, Kind.EVENT, event.key(), tenant);
+            if (found.isPresent()) {
+                return found.get();
+            }
+        }
+        List<StoredDefinition> anyones =
+                event.tenantId().isEmpty() ? LatestDefinitions.withKey(registry, Kind.EVENT, event.key()) : List.of();
         return anyones.size() == 1 ? anyones.get(0) : null;
     }
 }

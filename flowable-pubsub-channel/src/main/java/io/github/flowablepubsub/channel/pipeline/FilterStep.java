@@ -94,7 +94,7 @@ record FilterStep(
             return List.of();
         }
         Mapping mapping = channel.config().mapping(eventKey);
-        return ReadFailures.ifReadable(() -> definitions.find(eventKey, detection.tenantId())).stream()
+        return ReadFailures.ifReadable(() -> definitions.find(channel, eventKey, detection.tenantId())).stream()
                 .flatMap(definition -> definition.model().getPayload().stream())
                 .flatMap(field -> mapping.locations(field).stream())
                 .toList();

@@ -74,7 +74,8 @@ public record MessageKeys(
                     case CORRELATION_KEY -> Keys.correlationKey(values);
                     default -> values.get(order.name());
                 };
-        return key == null ? "" : TenantPrefix.of(event.getTenantId()) + key;
+        String prefix = event instanceof EventOfChannelTenant ? "" : TenantPrefix.of(event.getTenantId());
+        return key == null ? "" : prefix + key;
     }
 
     /** Returns the message's tenant; empty if it has none, or if reading stopped before the tenant was detected. */
@@ -115,7 +116,9 @@ public record MessageKeys(
             return Keys.column(NewMessage.EVENT_ID_KEY + value);
         }
         // The channel's attribute must be unique across the channel; other keys only per event.
-        String prefix = TenantPrefix.of(tenant(reading));
+        boolean implied = event instanceof EventOfChannelTenant
+                || (reading instanceof ReadResult.UnknownEvent unknown && unknown.impliedTenant());
+        String prefix = implied ? "" : TenantPrefix.of(tenant(reading));
         if (attribute && !by.ofEvent()) {
             return Keys.column(prefix + value);
         }

@@ -141,15 +141,21 @@ final class MessageReading {
         }
 
         String tenantId = detection.tenantId();
-        EventDefinitions.Known definition = definitions.find(key, tenantId);
+        EventDefinitions.Known definition = definitions.find(channel, key, tenantId);
         if (definition == null) {
             detection.body().validate();
-            return new ReadResult.UnknownEvent(key, Strings.nullToEmpty(tenantId));
+            return new ReadResult.UnknownEvent(
+                    key, orImplied(tenantId), !channel.impliedTenant().isEmpty());
         }
         if (protobuf != null && key.equals(named) && !key.equals(config.fixedEvent())) { // an attribute names it
             protobuf.requireMessageType(key, message.attributes());
         }
         return readEvent(detection, definition, tenantId);
+    }
+
+    /** Returns the message's tenant, given the one that the channel has detected; empty if there is none. */
+    private String orImplied(@Nullable String detected) {
+        return Strings.isNullOrEmpty(detected) ? channel.impliedTenant() : detected;
     }
 
     private boolean isRetainedByBean(Detection detection, String eventKey) {
@@ -359,7 +365,8 @@ final class MessageReading {
         }
         MetadataFields metadata = new MetadataFields(definitions, config, message);
         List<EventInstance> instances = events.stream()
-                .map(event -> metadata.addTo((EventInstance) event.getEventObject()))
+                .map(event -> EventOfChannelTenant.unlessNamed((EventInstance) event.getEventObject(), channel))
+                .map(metadata::addTo)
                 .toList();
         String eventKey = instances.get(0).getEventKey();
         DeduplicationKey key = channel.options().deduplication(eventKey);
@@ -403,12 +410,12 @@ final class MessageReading {
         String tenantId = firstReadable(sources, source -> Strings.nullToEmpty(source.tenantId()))
                 .orElse(null);
         if (key == null) {
-            return new ReadResult.Unreadable(unreadable.problem(), Strings.nullToEmpty(tenantId), null);
+            return new ReadResult.Unreadable(unreadable.problem(), orImplied(tenantId), null);
         }
         // Read no correlation key if the tenant is unknown: the key could match another tenant's instance.
         EventDefinitions.Known definition = tenantId == null
                 ? null
-                : ifReadable(() -> definitions.find(key, tenantId)).orElse(null);
+                : ifReadable(() -> definitions.find(channel, key, tenantId)).orElse(null);
         List<EventPayloadInstance> keys = new ArrayList<>();
         if (definition != null) {
             for (EventPayload field : definition.model().getCorrelationParameters()) {
@@ -416,11 +423,12 @@ final class MessageReading {
                         .ifPresent(keys::add);
             }
         }
-        EventInstance event = new EventInstanceImpl(key, keys, Strings.nullToEmpty(tenantId));
+        EventInstance event = EventOfChannelTenant.unlessNamed(
+                new EventInstanceImpl(key, keys, Strings.nullToEmpty(tenantId)), channel);
         MetadataFields metadata = new MetadataFields(definitions, config, message);
         return new ReadResult.Unreadable(
                 unreadable.problem(),
-                Strings.nullToEmpty(tenantId),
+                orImplied(tenantId),
                 definition == null
                         ? event
                         : ifReadable(() -> metadata.addTo(event)).orElse(event));

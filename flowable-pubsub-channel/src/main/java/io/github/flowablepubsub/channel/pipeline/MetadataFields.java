@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import org.flowable.eventregistry.api.runtime.EventInstance;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
-import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
 import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
 import org.flowable.eventregistry.model.EventModel;
 import org.flowable.eventregistry.model.EventPayload;
@@ -60,7 +59,7 @@ record MetadataFields(EventDefinitions definitions, ChannelConfig channel, Incom
                 payload.add(new EventPayloadInstanceImpl(definition, typed));
             }
         });
-        return new EventInstanceImpl(event.getEventKey(), payload, event.getTenantId());
+        return EventOfChannelTenant.withPayload(event, payload);
     }
 
     /**

@@ -38,9 +38,15 @@ public sealed interface ReadResult {
     /**
      * The message's event has no deployed definition yet.
      *
-     * @param tenantId the tenant that the channel has detected; empty if there is none
+     * @param tenantId the message's tenant; empty if there is none
+     * @param impliedTenant whether the channel has not detected that tenant, but is deployed in it
      */
-    record UnknownEvent(String eventKey, String tenantId) implements ReadResult {}
+    record UnknownEvent(String eventKey, String tenantId, boolean impliedTenant) implements ReadResult {
+        /** Creates the result for a message whose tenant, if any, the channel has detected. */
+        public UnknownEvent(String eventKey, String tenantId) {
+            this(eventKey, tenantId, false);
+        }
+    }
 
     /**
      * The message's body, its event key or a field can't be read.

@@ -16,7 +16,6 @@ import io.github.flowablepubsub.store.EngineMapper.MatchKey;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MatchKeys;
 import io.github.flowablepubsub.support.Texts;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -128,20 +127,12 @@ public final class DoubleSubscriptions {
                 });
     }
 
-    /**
-     * Returns the channels whose messages reach a tenant. A channel without tenant detection reaches every tenant. But if
-     * it is deployed for another tenant, it counts only where no channel is meant for this one.
-     */
+    /** Returns the channels whose messages may reach a tenant. */
     private static List<ChannelConfig> reaching(String tenant, List<RegisteredChannel> sources) {
-        List<ChannelConfig> meant = new ArrayList<>();
-        List<ChannelConfig> others = new ArrayList<>();
-        for (RegisteredChannel channel : sources) {
-            String fixed = channel.config().fixedTenant();
-            if (fixed == null || fixed.isEmpty() || fixed.equals(tenant)) {
-                (channel.isMeantFor(tenant) ? meant : others).add(channel.config());
-            }
-        }
-        return meant.isEmpty() ? others : meant;
+        return sources.stream()
+                .filter(channel -> channel.fixedTenant() == null || tenant.equals(channel.fixedTenant()))
+                .map(RegisteredChannel::config)
+                .toList();
     }
 
     /** Returns the strictest cardinality that these channels apply to an event. */
