@@ -16,6 +16,8 @@ import io.grpc.Status;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.DeflaterOutputStream;
@@ -23,7 +25,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -45,6 +49,10 @@ class SchemaRevisionsTest {
               {"name": "auftragId", "type": "string"},
               {"name": "completedItems", "type": "int"}]}
             """;
+
+    /** Outlives each test, because a later test's node loads all deployed channels. */
+    @TempDir
+    private static Path folder;
 
     private final Lab lab = Lab.start(TestDatabase.H2);
 
@@ -114,6 +122,46 @@ class SchemaRevisionsTest {
                         .messageInState(publish("fetched", "F-2", 4), "WAITING")
                         .correlationKey())
                 .isEqualTo("F-2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            alias | , 'aliases': ['items']} | 3
+            appended | }, {'name': 'items', 'type': 'int', 'default': 0} | 0
+            """)
+    void aMessageWhoseFieldMayBeRenamedIsBookedOnceAfterTheSchemaIsFixed(String name, String fix, int booked)
+            throws IOException {
+        lab.server.commitSchema(name, Schema.Type.AVRO, REVISION.replace("completedItems", "items"));
+        lab.server.createTopic(name, name, Encoding.BINARY);
+        lab.server.createSubscription(name, name, SubscriptionOptions.ordered());
+        deployWithDefault(name, "}");
+        String instance = lab.startOrder("order-fulfilment", name);
+        InboxTable.Row parked = lab.inbox.messageInState(publish(name, name, 3), "PARKED");
+        assertThat(parked.error()).contains("If items is another name for it");
+        assertThat(parked.correlationKey()).isEqualTo(name);
+
+        deployWithDefault(name, fix);
+        var service = lab.node.pubsub.inbox();
+        service.retry(service.get(parked.id()).orElseThrow().seen(), "erika");
+
+        lab.done(parked);
+        assertThat(items(instance)).isEqualTo(booked);
+        assertThat(lab.tasks(instance)).isOne();
+    }
+
+    /** Deploys a channel whose schema ends with {@code completedItems}, its default, and the given text. */
+    private void deployWithDefault(String name, String rest) throws IOException {
+        String schema = "{'type': 'record', 'name': 'Completion', 'fields': [{'name': 'note', 'type': 'string'},"
+                + " {'name': 'auftragId', 'type': 'string'}, {'name': 'completedItems', 'type': 'int', 'default': 0"
+                + rest + "]}";
+        Path file = Files.writeString(Files.createTempFile(folder, name, ".avsc"), schema.replace('\'', '"'));
+        String options = ", \"deserializerType\": \"avro\", \"schema\": {\"resource\": \"file:%s\"}"
+                .formatted(file.toString().replace('\\', '/'));
+        lab.node.redeployEvents(Map.of(name + ".channel", Models.channel(name, name, "{}", Lab.FIXED, options)));
     }
 
     @ParameterizedTest

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -191,8 +192,14 @@ class UnchangedSchemaValuesTest {
             for (String encoding : ENCODINGS) {
                 assertUnchanged(
                         channel.read(encode(renamed, samples, encoding), attributes(encoding, "listed")), samples);
-                var unlisted = channel.read(encode(newer, samples, encoding), attributes(encoding, "unlisted"));
-                if (widened == (int) widened) {
+                byte[] body = encode(newer, samples, encoding);
+                var unlisted = channel.read(body, attributes(encoding, "unlisted"));
+                // JSON leaves out a zero, and has no field numbers to show that "added" is not its new name.
+                boolean mayBeRenamed = encoding.equals("JSON")
+                        && new ObjectMapper().readTree(body).size() <= samples.size();
+                if (widened == (int) widened && mayBeRenamed) {
+                    assertThat(unlisted.problem()).contains("has the unknown field added");
+                } else if (widened == (int) widened) {
                     assertUnchanged(unlisted, samples);
                 } else {
                     assertThat(unlisted.parked()).as("%s in an int32", widened).isTrue();
