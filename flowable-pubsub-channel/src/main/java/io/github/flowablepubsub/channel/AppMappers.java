@@ -42,6 +42,13 @@ record AppMappers(AbstractEngineConfiguration registry) {
             "JsonPOJOBuilder",
             "JsonSetter");
 
+    /** Jackson's serializers that write what the app's code returns, such as a masking {@code toString()}. */
+    private static final Set<String> CALLING_THE_APP =
+            Set.of("ToStringSerializer", "StdDelegatingSerializer", "StdConvertingSerializer");
+
+    /** A common mix-in hides the properties of Hibernate's proxies in all classes. They are not the app's data. */
+    private static final Set<String> OF_PROXY = Set.of("hibernateLazyInitializer", "handler");
+
     /** Names a mix-in or a registered serializer that changes how the app writes a class; empty if there is none. */
     Optional<String> setupOf(Class<?> type) {
         return Stream.concat(Stream.of(registry), registry.getEngineConfigurations().values().stream())
@@ -73,10 +80,11 @@ record AppMappers(AbstractEngineConfiguration registry) {
                 }
             }
             Object context = get(mapper, jackson2 ? "getSerializerProviderInstance" : "_serializationContext");
-            String serializer = Objects.requireNonNull(find(context, "findValueSerializer", type))
-                    .getClass()
-                    .getName();
-            return isOfJackson(serializer) ? null : "the serializer " + serializer + " of your mapper";
+            Class<?> serializer = Objects.requireNonNull(find(context, "findValueSerializer", type))
+                    .getClass();
+            return isOfJackson(serializer.getName()) && !CALLING_THE_APP.contains(serializer.getSimpleName())
+                    ? null
+                    : "the serializer " + serializer.getName() + " of your mapper";
         } catch (ReflectiveOperationException e) {
             log.warn(
                     "Can't tell how the app's mapper writes {}, so it is sent as its annotations say: {}",
@@ -107,7 +115,8 @@ record AppMappers(AbstractEngineConfiguration registry) {
     private static boolean changesWriting(Annotation annotation) {
         Class<?> type = annotation.annotationType();
         if (annotation instanceof JsonIgnoreProperties ignored) {
-            return ignored.value().length > 0 && !ignored.allowGetters();
+            Set<String> names = Set.copyOf(Arrays.asList(ignored.value()));
+            return !names.isEmpty() && !names.equals(OF_PROXY) && !ignored.allowGetters();
         }
         return type.isAnnotationPresent(JacksonAnnotationsInside.class)
                 || (type.isAnnotationPresent(JacksonAnnotation.class) && !FOR_READING.contains(type.getSimpleName()));

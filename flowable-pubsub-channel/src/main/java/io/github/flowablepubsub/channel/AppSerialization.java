@@ -50,7 +50,10 @@ final class AppSerialization extends JacksonAnnotationIntrospector {
         requireNoJackson3Annotation(element);
         Object own = super.findSerializer(element);
         Class<?> type = element.getRawType();
-        if (own == null && element instanceof AnnotatedClass && !OutboundJson.hasFixedForm(type)) {
+        if (own == null
+                && element instanceof AnnotatedClass
+                && findSerializationConverter(element) == null
+                && !OutboundJson.hasFixedForm(type)) {
             Optional<String> setup = writesItselfOnlyForJackson3(type)
                     ? Optional.of("Jackson 3's JacksonSerializable")
                     : mappers.setupOf(type);

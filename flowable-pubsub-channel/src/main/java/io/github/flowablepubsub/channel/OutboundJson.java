@@ -52,7 +52,7 @@ public final class OutboundJson {
         return type.isArray()
                 || TIME_PACKAGES.contains(type.getPackageName())
                 || type.getName().startsWith("java.")
-                || type.isPrimitive()
+                || type.getClassLoader() == null // primitives and the JDK's other classes
                 || AppMappers.isOfJackson(type.getName());
     }
 

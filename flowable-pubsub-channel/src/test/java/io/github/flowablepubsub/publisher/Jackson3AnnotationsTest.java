@@ -45,7 +45,8 @@ class Jackson3AnnotationsTest {
             import tools.jackson.databind.json.JsonMapper;
             import tools.jackson.databind.jsontype.TypeSerializer;
             import tools.jackson.databind.module.SimpleModule;
-            import tools.jackson.databind.ser.std.ToStringSerializer;
+            import tools.jackson.databind.ser.std.*;
+            import tools.jackson.databind.util.StdConverter;
 
             public class Lines {
                 @JsonNaming(SnakeCaseStrategy.class)
@@ -85,6 +86,20 @@ class Jackson3AnnotationsTest {
 
                 public record Registered(int articleId) {}
 
+                public record Printed(int articleId) {
+                    public String toString() {
+                        return "***";
+                    }
+                }
+
+                public record Converted(int articleId) {}
+
+                public static class Masking extends StdConverter<Converted, String> {
+                    public String convert(Converted value) {
+                        return "***";
+                    }
+                }
+
                 public record Writing(int articleId) implements JacksonSerializable {
                     public void serialize(JsonGenerator out, SerializationContext context) {
                         out.writeString("***");
@@ -116,6 +131,11 @@ class Jackson3AnnotationsTest {
                 @JsonIgnoreProperties("articleId")
                 public interface HidesByName {}
 
+                public record Unproxied(int articleId) {}
+
+                @JsonIgnoreProperties({"hibernateLazyInitializer", "handler"})
+                public interface HidesProxy {}
+
                 @JsonIgnoreProperties(ignoreUnknown = true)
                 public abstract static class OnlyReads {
                     @JsonCreator OnlyReads(@JsonProperty("articleId") int articleId) {}
@@ -128,7 +148,11 @@ class Jackson3AnnotationsTest {
                             .addMixIn(Hidden.class, HidesGetter.class)
                             .addMixIn(Article.class, HidesByName.class)
                             .addMixIn(Created.class, OnlyReads.class)
-                            .addModule(new SimpleModule().addSerializer(Registered.class, new Mask()))
+                            .addMixIn(Unproxied.class, HidesProxy.class)
+                            .addModule(new SimpleModule()
+                                    .addSerializer(Registered.class, new Mask())
+                                    .addSerializer(Printed.class, ToStringSerializer.instance)
+                                    .addSerializer(Converted.class, new StdDelegatingSerializer(new Masking())))
                             .build();
                 }
             }
@@ -185,6 +209,8 @@ class Jackson3AnnotationsTest {
             Masked | Jackson 3's @JsonSerialize | {'articleId':'***'}
             Writing | JacksonSerializable | '***'
             Registered | serializer Lines$Mask | '***'
+            Printed | ToStringSerializer of your mapper | '***'
+            Converted | Serializer of your mapper | '***'
             Hidden | mix-in Lines$HidesGetter | {}
             Nested | mix-in Lines$HidesGetter | {'inner':{}}
             HiddenByInterface | mix-in Lines$HidesByName | {}
@@ -206,6 +232,7 @@ class Jackson3AnnotationsTest {
         "Plain, articleId",
         "OnlyRead, articleId",
         "Created, articleId",
+        "Unproxied, articleId",
         "Shared, article_id",
         "AlsoForJackson2, article_id"
     })
