@@ -211,9 +211,7 @@ public final class ChannelRegistry {
                 Objects.requireNonNull(
                         model.getInboundEventProcessingPipeline(), "Flowable has built no pipeline for it");
                 deployed.put(
-                        id,
-                        new RegisteredChannel(
-                                id, config, ChannelOptions.of(config), model, names(config), withoutFile.contains(id)));
+                        id, RegisteredChannel.of(registry, id, config, model, names(config), withoutFile.contains(id)));
             } catch (RuntimeException e) {
                 if (DatabaseFailures.isDatabasesFault(e)) {
                     throw e;

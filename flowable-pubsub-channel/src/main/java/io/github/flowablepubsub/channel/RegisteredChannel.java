@@ -7,13 +7,16 @@ import io.github.flowablepubsub.model.ChannelCoverage;
 import io.github.flowablepubsub.reading.Compression;
 import io.github.flowablepubsub.reading.SchemaDecoder;
 import java.util.Set;
+import org.flowable.common.engine.api.scope.ScopeTypes;
 import org.flowable.eventregistry.api.InboundEventProcessingPipeline;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A deployed inbound channel on this node.
  *
  * @param model Flowable's model of the channel, which holds the inbound pipeline
+ * @param impliedTenant the tenant in which the channel is deployed, if its messages belong to it; otherwise empty
  * @param subscriptions the full names of the Pub/Sub subscriptions that the channel consumes: all that its file names,
  *     except any that a later deployed channel has taken over
  * @param lacksFile whether this node leaves the subscriptions to other nodes; see {@link DeletedFiles}
@@ -24,19 +27,31 @@ public record RegisteredChannel(
         ChannelConfig config,
         ChannelOptions options,
         PubSubInboundChannelModel model,
+        String impliedTenant,
         Set<String> subscriptions,
         boolean lacksFile) {
 
-    RegisteredChannel consuming(Set<String> others) {
-        return new RegisteredChannel(id, config, options, model, others, lacksFile);
+    /**
+     * Derives the channel's options and implied tenant. A channel implies no tenant if it detects one, or if it is
+     * deployed in the default tenant, whose definitions serve all tenants.
+     */
+    public static RegisteredChannel of(
+            EventRegistryEngineConfiguration registry,
+            ChannelId id,
+            ChannelConfig config,
+            PubSubInboundChannelModel model,
+            Set<String> subscriptions,
+            boolean lacksFile) {
+        boolean shared = registry.isFallbackToDefaultTenant()
+                && id.tenantId()
+                        .equals(registry.getDefaultTenantProvider()
+                                .getDefaultTenant("", ScopeTypes.EVENT_REGISTRY, id.key()));
+        String implied = config.hasTenants() || shared ? "" : id.tenantId();
+        return new RegisteredChannel(id, config, ChannelOptions.of(config), model, implied, subscriptions, lacksFile);
     }
 
-    /**
-     * Returns the tenant in which the channel is deployed, if the channel detects none; otherwise empty. Its messages
-     * belong to that tenant.
-     */
-    public String impliedTenant() {
-        return config.hasTenants() ? "" : id.tenantId();
+    RegisteredChannel consuming(Set<String> others) {
+        return new RegisteredChannel(id, config, options, model, impliedTenant, others, lacksFile);
     }
 
     /** Returns the tenant of all the channel's messages; null if they have none, or each names its own. */
@@ -44,7 +59,7 @@ public record RegisteredChannel(
         return impliedTenant().isEmpty() ? config.fixedTenant() : impliedTenant();
     }
 
-    /** Returns whether the channel is deployed for this tenant or for none, or gives its events a tenant itself. */
+    /** Returns whether the channel is deployed for this tenant or for all, or gives its events a tenant itself. */
     public boolean isMeantFor(String tenant) {
         return impliedTenant().isEmpty() || impliedTenant().equals(tenant);
     }

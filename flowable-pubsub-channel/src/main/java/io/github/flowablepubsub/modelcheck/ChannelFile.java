@@ -3,7 +3,6 @@ package io.github.flowablepubsub.modelcheck;
 import com.google.common.base.Strings;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelConfig;
-import io.github.flowablepubsub.channel.ChannelOptions;
 import io.github.flowablepubsub.channel.ChannelPolicy;
 import io.github.flowablepubsub.channel.OutboundChannelConfig;
 import io.github.flowablepubsub.channel.PubSubInboundChannelModel;
@@ -14,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.eventregistry.model.ChannelEventKeyDetection;
 import org.flowable.eventregistry.model.ChannelModel;
 import org.flowable.eventregistry.model.InboundChannelModel;
@@ -31,7 +31,7 @@ public sealed interface ChannelFile {
      * Wraps a parsed channel model as {@code Inbound} or {@code Outbound} if it is a usable Pub/Sub channel, and as
      * {@code Other} otherwise.
      */
-    static ChannelFile of(Origin origin, ChannelModel model) {
+    static ChannelFile of(EventRegistryEngineConfiguration registry, Origin origin, ChannelModel model) {
         ChannelConfig inbound = model instanceof PubSubInboundChannelModel pubSub ? pubSub.usableConfig() : null;
         OutboundChannelConfig outbound =
                 model instanceof PubSubOutboundChannelModel pubSub ? pubSub.usableConfig() : null;
@@ -39,13 +39,7 @@ public sealed interface ChannelFile {
             ChannelId id = new ChannelId(origin.key(), origin.tenantId());
             return new Inbound(
                     origin,
-                    new RegisteredChannel(
-                            id,
-                            inbound,
-                            ChannelOptions.of(inbound),
-                            (PubSubInboundChannelModel) model,
-                            Set.of(),
-                            false));
+                    RegisteredChannel.of(registry, id, inbound, (PubSubInboundChannelModel) model, Set.of(), false));
         } else if (outbound != null) {
             return new Outbound(origin, outbound);
         }

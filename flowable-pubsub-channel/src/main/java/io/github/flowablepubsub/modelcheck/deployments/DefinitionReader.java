@@ -129,7 +129,7 @@ final class DefinitionReader {
                 : () -> registry.getChannelJsonConverter()
                         .convertToChannelModel(StoredEvents.file(registry, definition));
         return UnreadableDefinitions.read(registry, Kind.CHANNEL, definition.id(), parser)
-                .map(model -> ChannelFile.of(origin, model));
+                .map(model -> ChannelFile.of(registry, origin, model));
     }
 
     /**

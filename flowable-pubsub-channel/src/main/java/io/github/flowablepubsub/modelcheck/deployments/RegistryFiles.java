@@ -46,7 +46,7 @@ final class RegistryFiles {
             } else if (file.getName().endsWith(".channel")) {
                 ChannelModel model = channel(StoredEvents.text(registry, file));
                 Origin origin = Definition.origin(file.getName(), deployment.getTenantId(), model.getKey());
-                if (ChannelFile.of(origin, model) instanceof ChannelFile.Inbound inbound) {
+                if (ChannelFile.of(registry, origin, model) instanceof ChannelFile.Inbound inbound) {
                     channels.add(inbound);
                     sources.add(new Source(Kind.CHANNEL, origin, file));
                 }
@@ -70,7 +70,7 @@ final class RegistryFiles {
                         .filter(stored ->
                                 stored.tenantId().equals(origin.tenantId()) && DeployedChannels.isPubSub(stored))
                         .flatMap(stored -> read(stored).stream())
-                        .map(model -> ChannelFile.of(origin, model)))
+                        .map(model -> ChannelFile.of(registry, origin, model)))
                 .toList();
     }
 

@@ -65,6 +65,10 @@ class TenantTest {
         private final Node node;
 
         Tenants(PubSubServer server, boolean fallback) {
+            this(server, fallback, "");
+        }
+
+        Tenants(PubSubServer server, boolean fallback, String defaultTenant) {
             this.server = server;
             this.node = Node.start(database, Node.settings(server.endpoint()), configuration -> {
                 EventRegistryEngineConfiguration events = new StandaloneEventRegistryEngineConfiguration();
@@ -72,6 +76,8 @@ class TenantTest {
                 configuration.setBeans(new HashMap<>(BEANS));
                 events.setFallbackToDefaultTenant(fallback);
                 configuration.setFallbackToDefaultTenant(fallback);
+                events.setDefaultTenantValue(defaultTenant);
+                configuration.setDefaultTenantValue(defaultTenant);
                 configuration.setEventRegistryConfigurator(
                         new EventRegistryEngineConfigurator().setEventEngineConfiguration(events));
             });
@@ -308,6 +314,25 @@ class TenantTest {
             fallback.event("", "foreign");
             fallback.inbox.messageInState(id, "DONE");
             assertThat(fallback.tasks(instance)).isOne();
+        }
+    }
+
+    @Test
+    void aChannelOfANamedDefaultTenantReachesEveryTenant_butAnotherTenantsChannelDoesNot() {
+        try (Tenants fallback = new Tenants(server, true, "common")) {
+            fallback.event("common", "common");
+            fallback.process("common", waiting("common", "common"));
+            fallback.channel("common", "of-common", "common", "");
+            fallback.channel("north", "of-north", "common", "");
+            String north = fallback.start("common", "north", "1");
+            String south = fallback.start("common", "south", "2");
+
+            assertThat(fallback.attempted(fallback.publish("of-common", "", "1"))
+                            .state())
+                    .isEqualTo("DONE");
+            assertThat(fallback.attempted(fallback.publish("of-north", "", "2")).reason())
+                    .isEqualTo("NO_MATCH");
+            assertThat(List.of(north, south)).map(fallback::tasks).containsExactly(1L, 0L);
         }
     }
 
