@@ -30,6 +30,7 @@ final class ProtobufSchema extends TopicSchema {
 
     private final Declared writer;
     private final Declared main;
+    private final Supplier<Boolean> otherMessageTypes = Suppliers.memoize(this::findOtherMessageTypes);
 
     private ProtobufSchema(Declared writer, Declared main) {
         this.writer = writer;
@@ -124,6 +125,10 @@ final class ProtobufSchema extends TopicSchema {
      * use.
      */
     boolean hasOtherMessageTypes() {
+        return otherMessageTypes.get();
+    }
+
+    private boolean findOtherMessageTypes() {
         Set<Descriptor> parts = new HashSet<>();
         collectParts(main.type(), parts);
         return !parts.containsAll(main.type().getFile().getMessageTypes());

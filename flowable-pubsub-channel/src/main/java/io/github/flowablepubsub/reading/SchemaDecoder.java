@@ -53,19 +53,26 @@ public record SchemaDecoder(
     }
 
     /**
-     * Checks that the Protobuf type of an event is known. A body does not name its type, and is rarely unreadable as
-     * another type. The main type needs no setting if the event is named like it, or if it is the file's only type and
-     * Pub/Sub has validated the message, because a topic's schema has one type.
+     * Checks that an event without its own Protobuf type has the main one. A body does not name its type, and is rarely
+     * unreadable as another type. One event may use the main type without a setting, unless the file has other types
+     * and the channel uses none of them. Further events may do so if they are named like the type, or if it is the
+     * file's only type and Pub/Sub has validated the message, because a topic's schema has one type.
      *
+     * @param otherUnlisted whether the channel has read another event that has no type of its own
      * @throws UnreadableException if the message may be of another type than the main one
      */
-    public void requireMessageType(String eventKey, Map<String, String> attributes) {
-        if (schema instanceof ProtobufSchema main
-                && !events.containsKey(eventKey)
-                && !eventKey.equals(main.typeName())
-                && (!attributes.containsKey(ENCODING) || main.hasOtherMessageTypes())) {
+    public void requireMessageType(String eventKey, Map<String, String> attributes, boolean otherUnlisted) {
+        if (!(schema instanceof ProtobufSchema main) || eventKey.equals(main.typeName())) {
+            return;
+        }
+        boolean shared = otherUnlisted
+                || events.values().stream()
+                        .anyMatch(listed -> listed.schema instanceof ProtobufSchema own
+                                && own.typeName().equals(main.typeName()));
+        if (main.hasOtherMessageTypes() ? shared || events.isEmpty() : shared && !attributes.containsKey(ENCODING)) {
             throw new UnreadableException("Event " + eventKey + " has no Protobuf message type, and a wrong one would"
-                    + " misread it. Set schema.events." + eventKey + ".messageType, also if it is " + main.typeName());
+                    + " misread it. Set schema.events." + eventKey + ".messageType, also if it is " + main.typeName()
+                    + ", and likewise for the channel's other events");
         }
     }
 

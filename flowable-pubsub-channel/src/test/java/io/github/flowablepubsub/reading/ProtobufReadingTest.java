@@ -283,6 +283,38 @@ class ProtobufReadingTest {
     }
 
     @Test
+    void oneEventMayUseTheMainTypeWithoutBeingListed_butASecondParksBoth() {
+        FileDescriptor oneType = proto("proto3", "Order: string id 1");
+        FileDescriptor twoTypes = proto("proto3", "Order: string id 1", "Refund: string id 2");
+        String listed = deployedEvent("id:string");
+        Map<String, String> first = Map.of("type", deployedEvent("id:string"));
+        Map<String, String> second = Map.of("type", deployedEvent("id:string"));
+        byte[] body = {10, 1, 'A'};
+
+        for (var channel : List.of(
+                byAttribute(oneType, ""),
+                byAttribute(twoTypes, ", 'events': {'" + listed + "': {'messageType': 'shop.Refund'}}"))) {
+            channel.read(body, Map.of("type", "notDeployed"));
+            assertThat(List.of(channel.read(body, first), channel.read(body), channel.read(body, first)))
+                    .allSatisfy(result -> assertThat(result.text()).isEqualTo("{id=A}"));
+
+            assertThat(List.of(second, first))
+                    .allSatisfy(event -> assertThat(channel.read(body, event).problem())
+                            .contains("schema.events." + event.get("type") + ".messageType"));
+        }
+    }
+
+    @Test
+    void listingOnlyTheEventOfTheMainTypeDoesNotReleaseTheOtherEvent() {
+        String listed = deployedEvent("id:string");
+        String other = deployedEvent("id:string");
+        var channel = byAttribute(TWO_TYPES, ", 'events': {'" + listed + "': {'messageType': 'shop.Order'}}");
+
+        assertThat(channel.read(new byte[] {10, 1, 'A'}, Map.of("type", other)).text())
+                .contains("schema.events." + other + ".messageType");
+    }
+
+    @Test
     void eventsShareAProtobufTypeIfTheChannelOrTheTopicsSchemaSaysSo() {
         FileDescriptor oneType = proto("proto3", "Line: int32 n 1", "Order: string id 1, Line line 2");
         String event = deployedEvent("id:string");
@@ -292,13 +324,14 @@ class ProtobufReadingTest {
         var unlisted = byAttribute(oneType, "");
         var listed = byAttribute(oneType, ", 'events': {'" + event + "': {'messageType': 'shop.Order'}}");
 
+        Map<String, String> fixed = Map.of("type", unlisted.registered().id().key());
+        assertThat(unlisted.read(body, fixed).parked()).isFalse();
         assertThat(unlisted.read(body, named).parked()).isTrue();
         assertThat(byAttribute(TWO_TYPES, "").read(body, validated).parked()).isTrue();
         assertThat(List.of(
                         listed.read(body, named),
                         unlisted.read(body, validated),
-                        unlisted.read(
-                                body, Map.of("type", unlisted.registered().id().key())),
+                        unlisted.read(body, fixed),
                         unlisted.read(body)))
                 .allSatisfy(result -> assertThat(result.text()).isEqualTo("{id=A}"));
     }

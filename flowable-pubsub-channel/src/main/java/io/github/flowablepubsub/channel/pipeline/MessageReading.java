@@ -147,8 +147,8 @@ final class MessageReading {
             return new ReadResult.UnknownEvent(
                     key, orImplied(tenantId), !channel.impliedTenant().isEmpty());
         }
-        if (protobuf != null && key.equals(named) && !key.equals(config.fixedEvent())) { // an attribute names it
-            protobuf.requireMessageType(key, message.attributes());
+        if (protobuf != null) {
+            warn.protobuf.checkMessageType(channel, protobuf, message, key);
         }
         return readEvent(detection, definition, tenantId);
     }

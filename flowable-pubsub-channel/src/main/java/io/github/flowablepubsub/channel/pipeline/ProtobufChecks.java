@@ -3,9 +3,12 @@ package io.github.flowablepubsub.channel.pipeline;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.reading.FixTarget;
+import io.github.flowablepubsub.reading.SchemaDecoder;
 import io.github.flowablepubsub.reading.UnreadableException;
 import io.github.flowablepubsub.support.LogLimit;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.flowable.eventregistry.api.runtime.EventPayloadInstance;
 import org.flowable.eventregistry.model.EventPayload;
@@ -20,8 +23,25 @@ final class ProtobufChecks {
     private final Logger log;
     private final LogLimit<String> onlyDefaults = LogLimit.once();
 
+    /** The deployed events that an attribute has named, and that have no type of their own. */
+    private final Set<String> ofMainType = ConcurrentHashMap.newKeySet();
+
     ProtobufChecks(Logger log) {
         this.log = log;
+    }
+
+    /** Throws if an attribute names a deployed event that may need another type than the main one. */
+    void checkMessageType(RegisteredChannel channel, SchemaDecoder decoder, Incoming message, String eventKey) {
+        String attribute = channel.config().eventKeyAttribute();
+        if (attribute == null
+                || !message.attributes().containsKey(attribute)
+                || decoder.events().containsKey(eventKey)) {
+            return;
+        }
+        ofMainType.add(eventKey);
+        if (!eventKey.equals(channel.config().fixedEvent())) {
+            decoder.requireMessageType(eventKey, message.attributes(), ofMainType.size() > 1);
+        }
     }
 
     /**
