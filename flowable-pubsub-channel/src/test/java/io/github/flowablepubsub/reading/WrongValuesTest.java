@@ -75,6 +75,7 @@ class WrongValuesTest {
             a:json | {} | {'a': [95,95,100,101,98,101,122,105,117,109,95,117,110,97,118,97,105,108,97,98,108,101,95,118,97,108,117,101]} | REPLICA IDENTITY
             after:json | {} | {'after': {'b': 'secret', 'a': [95,95,100,101,98,101,122,105,117,109,95,117,110,97,118,97,105,108,97,98,108,101,95,118,97,108,117,101]}} | REPLICA IDENTITY
             a:json | {} | {'a': ['b68a35a7-17ad-35b3-af2a-ae46edb4545a']} | REPLICA IDENTITY
+            a:json | {} | {'a': '{\\'__debezium_unavailable_value\\':\\'__debezium_unavailable_value\\'}'} | REPLICA IDENTITY
             a:long | {} | {'a': 9223372036825200000} | infinity
             a:double | {} | {'a': -9223372036832400000} | infinity
             a:integer | {'root': '/after'} | {'after': {'a': -2147472692}} | infinity
