@@ -28,7 +28,7 @@ public final class Connections {
         this.credentials = new ChannelCredentials(app.credentials(), setup.defaultCredentials(), beans);
         this.autoCreate = new AutoCreate(app, setup.autoCreate(), setup.autoCreateTopics());
         this.beans = beans;
-        this.ownership = new Ownership(app.projectId(), app.emulatorHost() != null);
+        this.ownership = new Ownership(app.projectId(), app.emulatorHost());
     }
 
     public Ownership ownership() {

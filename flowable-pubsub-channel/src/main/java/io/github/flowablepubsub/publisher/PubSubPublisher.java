@@ -76,6 +76,7 @@ public final class PubSubPublisher {
             }
             send(destination, channel, messages, sender);
         }
+        connections.ownership().reached(destination.topic());
     }
 
     private void send(

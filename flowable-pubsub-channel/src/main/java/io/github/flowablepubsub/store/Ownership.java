@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.store;
 
+import com.google.common.collect.Sets;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.store.ResourceMapper.Row;
@@ -45,9 +46,27 @@ public final class Ownership {
      *
      * @param rows the resources of the server that this node uses, by name
      */
-    private record Reading(String database, List<Row> all, Map<String, Row> rows) {}
+    private record Reading(
+            String database,
+            @Nullable Long serverId,
+            @Nullable Integer serverVersion,
+            List<Row> all,
+            Map<String, Row> rows) {
+
+        /**
+         * Returns whether the row was written in another database. Two restores into new servers get the same OIDs, so
+         * the server counts too, unless another version shows that it may have been upgraded.
+         */
+        boolean isCopyOf(Row row) {
+            return row.database() != null
+                    && (!row.database().equals(database)
+                            || (Objects.equals(row.serverVersion(), serverVersion)
+                                    && !Objects.equals(row.serverId(), serverId)));
+        }
+    }
 
     private final @Nullable String project;
+    private final @Nullable String emulatorHost;
     private final boolean emulator;
     private final LogLimit<String> failures = LogLimit.perMinute(1);
 
@@ -56,29 +75,38 @@ public final class Ownership {
     /** A running node keeps these, and takes them along if the database is replaced under it. */
     private final Set<String> owned = ConcurrentHashMap.newKeySet();
 
+    private final Set<String> served = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> unrecordedRetention = new ConcurrentHashMap<>();
 
-    private volatile Reading last = new Reading("", List.of(), Map.of());
+    private volatile Reading last = new Reading("", null, null, List.of(), Map.of());
+    private volatile boolean awaitsFirstReading;
     private volatile @Nullable InboxTransactions transactions;
     private volatile String table = "";
 
     /** Only the periodic task uses this. */
     private int seconds;
 
-    public Ownership(@Nullable String project, boolean emulator) {
+    public Ownership(@Nullable String project, @Nullable String emulatorHost) {
         this.project = project == null ? null : Keys.column(project);
-        this.emulator = emulator;
+        this.emulatorHost = emulatorHost == null ? null : Keys.column(emulatorHost);
+        this.emulator = emulatorHost != null;
     }
 
     /**
      * Reads the table, and keeps it up to date until the scheduler is shut down. Call this before the engine can send.
      *
+     * @param multiSchema whether each tenant has its own schema. The node may then never reach the table, but must send
      * @throws FlowableException if this node uses an emulator, but its database serves Google Cloud
      */
-    public void start(InboxTransactions transactions, String tablePrefix, ScheduledExecutorService scheduler) {
+    public void start(
+            InboxTransactions transactions,
+            String tablePrefix,
+            boolean multiSchema,
+            ScheduledExecutorService scheduler) {
         this.transactions = transactions;
         this.table = tablePrefix + "FLW_PUBSUB_RESOURCE";
-        tryTo(this::read, Level.DEBUG); // an engine with a schema for each tenant creates its tables later
+        awaitsFirstReading = !multiSchema;
+        tryTo(this::read, Level.DEBUG);
         if (emulator) {
             requireNoRealResource(last);
         }
@@ -88,7 +116,7 @@ public final class Ownership {
 
     private void requireNoRealResource(Reading reading) {
         for (Row row : reading.all()) {
-            if (!row.emulator() && (row.database() == null || row.database().equals(reading.database()))) {
+            if (row.served() && !reading.isCopyOf(row)) {
                 throw new FlowableException("The app uses local mode or an emulator, but its database has served "
                         + row.name() + " in Google Cloud. Its unsent events would be lost, and its timers would not"
                         + " wait for real messages. Remove flowable.pubsub.embedded.enabled and the emulator's host,"
@@ -107,9 +135,13 @@ public final class Ownership {
 
     /** Returns why this node must not use a resource that it {@linkplain #want wants}; null if it may. Never blocks. */
     public @Nullable String refusal(String resource) {
+        if (awaitsFirstReading && wanted.contains(resource)) {
+            return "this node can't read " + table
+                    + " yet, which tells whether its database is a copy. The log has the cause";
+        }
         Reading reading = last;
         Row row = reading.rows().get(resource);
-        return row == null || owned.contains(resource) ? null : objection(row, reading.database());
+        return row == null || owned.contains(resource) ? null : objection(row, reading);
     }
 
     /** Like {@link #refusal}, but first records the resource or reads its owner. Throws if the database fails. */
@@ -121,19 +153,29 @@ public final class Ownership {
         return refusal(resource);
     }
 
+    /** Has it recorded that Pub/Sub has answered for a resource. A node that never connects leaves no such record. */
+    public void reached(String resource) {
+        if (!emulator && served.add(resource)) {
+            wanted.add(resource);
+        }
+    }
+
     /** Has it recorded for how long a seek can replay a subscription's acked messages. Never blocks. */
     public void setRetention(String subscription, Duration retention) {
         unrecordedRetention.put(subscription, retention.toSeconds());
     }
 
-    private @Nullable String objection(Row row, String database) {
-        if (row.database() == null) {
+    private @Nullable String objection(Row row, Reading reading) {
+        // Another emulator, as in the next test run, has none of the original's messages or receivers.
+        if (row.database() == null || !Objects.equals(row.emulatorHost(), emulatorHost)) {
             return null;
         }
         String confirm = "If it replaces the original for good, run: UPDATE " + table + " SET DATABASE_ = NULL";
-        if (!row.database().equals(database)) {
-            return "this database seems to be a copy. " + row.name() + " belongs to the database " + row.database()
-                    + ", and this is " + database + ". Give a copy its own project, or its own subscriptions and"
+        if (reading.isCopyOf(row)) {
+            return "this database seems to be a copy. " + row.name() + " belongs to the database "
+                    + describe(row.database(), row.serverId())
+                    + ", and this is " + describe(reading.database(), reading.serverId())
+                    + ". Give a copy its own project, or its own subscriptions and"
                     + " topics. " + confirm;
         } else if (project != null && row.project() != null && !row.project().equals(project)) {
             return "this database seems to be a copy. " + row.name() + " belongs to an app in project " + row.project()
@@ -142,6 +184,10 @@ public final class Ownership {
                     + " SET PROJECT_ = NULL";
         }
         return null;
+    }
+
+    private static String describe(String database, @Nullable Long server) {
+        return server == null ? database : database + " on server " + server;
     }
 
     private void eachSecond() {
@@ -175,9 +221,10 @@ public final class Ownership {
         Set<String> resources = new TreeSet<>(owned); // sorted, or two nodes could deadlock
         resources.addAll(wanted);
         Map<String, Long> retention = Map.copyOf(unrecordedRetention);
+        Set<String> reached = Set.copyOf(served);
         for (int attempt = 1; ; attempt++) {
             try {
-                inTransaction(mapper -> write(mapper, resources, retention));
+                inTransaction(mapper -> write(mapper, resources, reached, retention));
                 break;
             } catch (RuntimeException e) {
                 if (attempt == ATTEMPTS || !DatabaseFailures.isDuplicateKey(e)) {
@@ -188,23 +235,43 @@ public final class Ownership {
         retention.forEach(unrecordedRetention::remove);
         resources.stream().filter(resource -> refusal(resource) == null).forEach(owned::add);
         wanted.removeAll(owned);
+        wanted.addAll(Sets.difference(served, reached)); // reached meanwhile, so not recorded yet
     }
 
-    private void write(ResourceMapper mapper, Set<String> resources, Map<String, Long> retention) {
+    private void write(ResourceMapper mapper, Set<String> resources, Set<String> reached, Map<String, Long> retention) {
         Reading reading = read(mapper);
         for (String resource : resources) {
             Row row = reading.rows().get(resource);
-            Row own = new Row(resource, emulator, reading.database(), project, 0L);
+            Row own = new Row(
+                    resource,
+                    emulator,
+                    emulatorHost,
+                    reading.database(),
+                    reading.serverId(),
+                    reading.serverVersion(),
+                    project,
+                    false,
+                    0L);
             if (row == null) {
                 mapper.add(own);
-            } else if (!reading.database().equals(row.database()) && refusal(resource) == null) {
+                row = own;
+            } else if (!hasSameOwner(row, own) && refusal(resource) == null) {
                 mapper.claim(own);
             }
+            if (reached.contains(resource) && !row.served()) {
+                mapper.setServed(resource, emulator);
+            }
             Long known = retention.get(resource);
-            if (known != null && !known.equals((row == null ? own : row).retention())) {
+            if (known != null && !known.equals(row.retention())) {
                 mapper.setRetention(resource, emulator, known);
             }
         }
+    }
+
+    private static boolean hasSameOwner(Row a, Row b) {
+        return Objects.equals(a.emulatorHost(), b.emulatorHost())
+                && Objects.equals(a.database(), b.database())
+                && Objects.equals(a.serverId(), b.serverId());
     }
 
     private void read() {
@@ -215,8 +282,11 @@ public final class Ownership {
         List<Row> all = mapper.all();
         Map<String, Row> rows =
                 all.stream().filter(row -> row.emulator() == emulator).collect(Collectors.toMap(Row::name, row -> row));
-        Reading reading = new Reading(mapper.database(), all, rows);
+        Integer version = mapper.serverVersion();
+        Reading reading =
+                new Reading(mapper.database(), version == null ? null : mapper.serverId(), version, all, rows);
         last = reading;
+        awaitsFirstReading = false;
         return reading;
     }
 

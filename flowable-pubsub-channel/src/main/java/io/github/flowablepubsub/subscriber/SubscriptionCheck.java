@@ -127,6 +127,7 @@ final class SubscriptionCheck {
             retryPolicy = Backoff.doubling(
                     Duration.ofSeconds(policy.getMinimumBackoff().getSeconds()),
                     Duration.ofSeconds(policy.getMaximumBackoff().getSeconds()));
+            connections.ownership().reached(name);
             connections.ownership().setRetention(name, replayable(subscription));
             List<String> found = findings(channel.config(), subscription);
             if (subscription.hasDeadLetterPolicy()) {

@@ -10,9 +10,12 @@ import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
+import io.github.flowablepubsub.server.PubSubServer;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.Map;
+import org.flowable.common.engine.api.Engine;
+import org.flowable.common.engine.api.engine.EngineLifecycleListener;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -82,6 +85,12 @@ class CopiedDatabaseH2Test extends CopiedDatabaseContract {
         server.createTopic("payments");
         server.createSubscription("payments-sub", "payments");
         String forget = "DELETE FROM FLW_PUBSUB_RESOURCE";
+        try (Node afterFailedConnection = start(database, settings())) {
+            assertThat(refusalOf(afterFailedConnection)).isEmpty();
+        }
+
+        database.update("delete from FLW_PUBSUB_RESOURCE where EMULATOR_");
+        database.update("update FLW_PUBSUB_RESOURCE set SERVED_ = true"); // LocalModeTest has a real connection
 
         assertThatThrownBy(() -> start(database, settings()).close())
                 .hasStackTraceContaining("projects/sample/subscriptions/payments-sub")
@@ -94,6 +103,57 @@ class CopiedDatabaseH2Test extends CopiedDatabaseContract {
         database.update(forget);
         try (Node node = start(database, settings())) {
             assertThat(refusalOf(node)).isEmpty();
+        }
+    }
+
+    /** A test may get a clone of a template database, and another project than local mode. */
+    @Test
+    void aNewEmulatorServesAnyCopyAndProject() {
+        Database original = create();
+        String subscription = "projects/sample/subscriptions/payments-sub";
+        fill(original, subscription);
+        Database copy = copy(original);
+
+        try (PubSubServer fresh = PubSubServer.start()) {
+            fresh.createTopic("payments");
+            fresh.createSubscription(subscription, "payments");
+            try (Node node =
+                    start(copy, settings().setConnection(PubSubConnection.toEmulator("other", fresh.endpoint())))) {
+                assertThat(refusalOf(node)).isEmpty();
+                fresh.publish("payments", Models.completion("4711", 1));
+                eventually("the order", () -> tasks(copy).contains("paid"));
+            }
+        }
+    }
+
+    @Test
+    void sendsWaitUntilTheNodeCanTellThatItsDatabaseIsNoCopy() {
+        Database database = create();
+        fill(database, "payments-sub");
+        var hideTable = new EngineLifecycleListener() {
+            @Override
+            public void onEngineBuilt(Engine engine) {
+                database.update("alter table FLW_PUBSUB_RESOURCE rename to HIDDEN");
+            }
+
+            @Override
+            public void onEngineClosed(Engine engine) {}
+        };
+
+        try (Node node = Node.start(database, settings(), engine -> engine.addEngineLifecycleListener(hideTable))) {
+            eventually(
+                    "the send",
+                    () -> !server.published("invoices").isEmpty()
+                            || database.count("FLW_PUBSUB_OUTBOX", "LAST_ERROR_ like '%FLW_PUBSUB_RESOURCE%'") == 1);
+            assertThat(server.published("invoices")).isEmpty();
+
+            database.update("alter table HIDDEN rename to FLW_PUBSUB_RESOURCE");
+
+            eventually("the published row", () -> database.count("FLW_PUBSUB_OUTBOX", "1 = 1") == 0);
+            assertThat(server.published("invoices"))
+                    .filteredOn(message -> message.getData().toStringUtf8().contains("row"))
+                    .hasSize(1);
+            eventually("the consumer", () -> refusalOf(node).isEmpty());
         }
     }
 

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.starter.fixtures.CloudApp;
+import io.github.flowablepubsub.starter.fixtures.LoopbackCertificate;
+import io.github.flowablepubsub.starter.fixtures.TlsPubSub;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,6 +22,7 @@ import org.flowable.engine.TaskService;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -76,21 +81,35 @@ class LocalModeTest {
 
     @Test
     @Tag("extended")
-    void localModeFailsStartUpOnADatabaseThatHasServedARealSubscription() {
-        String[] local = {
-            "spring.datasource.url=jdbc:h2:mem:served;DB_CLOSE_DELAY=-1",
-            "flowable.pubsub.embedded.enabled=true",
-            "flowable.pubsub.embedded.http-port=0"
-        };
-        try (CloudApp app = CloudApp.start(Map.of(), local)) {
-            app.context()
-                    .getBean(JdbcTemplate.class)
-                    .update("insert into FLW_PUBSUB_RESOURCE (NAME_, EMULATOR_, DATABASE_)"
-                            + " values ('projects/shop/subscriptions/payments', false, database())");
+    void localModeFailsStartUpOnADatabaseThatHasServedGoogleCloud(@TempDir Path directory) throws Exception {
+        String database = "spring.datasource.url=jdbc:h2:file:" + directory.resolve("served");
+        try (LoopbackCertificate certificate = new LoopbackCertificate(directory);
+                TlsPubSub google = new TlsPubSub(certificate)) {
+            google.sendOnNextStream("1", Models.completion("4711", 1));
+            try (CloudApp app = CloudApp.start(
+                    Map.of("own", CloudApp.provider("own")),
+                    database,
+                    "flowable.pubsub.project-id=shop",
+                    "flowable.pubsub.credentials-bean=own",
+                    "flowable.pubsub.endpoint=" + google.endpoint())) {
+                app.outbound("orders", "");
+                app.outbound("unused", "");
+                app.send("orders");
+
+                await().untilAsserted(() -> assertThat(app.context()
+                                .getBean(JdbcTemplate.class)
+                                .queryForList("select NAME_ from FLW_PUBSUB_RESOURCE where SERVED_", String.class))
+                        .containsExactlyInAnyOrder(CloudApp.SUBSCRIPTION, "projects/shop/topics/orders"));
+            }
         }
 
-        assertThatThrownBy(() -> CloudApp.start(Map.of(), local).close())
-                .hasStackTraceContaining("its database has served projects/shop/subscriptions/payments");
+        assertThatThrownBy(() -> CloudApp.start(
+                                Map.of(),
+                                database,
+                                "flowable.pubsub.embedded.enabled=true",
+                                "flowable.pubsub.embedded.http-port=0")
+                        .close())
+                .hasStackTraceContaining("its database has served projects/shop/");
     }
 
     @Test

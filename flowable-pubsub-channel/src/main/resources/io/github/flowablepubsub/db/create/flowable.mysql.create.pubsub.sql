@@ -74,8 +74,12 @@ create table if not exists FLW_PUBSUB_OUTBOX (
 create table if not exists FLW_PUBSUB_RESOURCE (
     NAME_ varchar(400) not null,
     EMULATOR_ boolean not null,
+    EMULATOR_HOST_ varchar(255),
     DATABASE_ varchar(255),
+    SERVER_ID_ bigint,
+    SERVER_VERSION_ integer,
     PROJECT_ varchar(255),
+    SERVED_ boolean default false not null,
     RETENTION_ bigint default 0 not null,
     primary key (NAME_, EMULATOR_)
 ) engine=InnoDB default charset=utf8mb4 collate=utf8mb4_bin;

@@ -25,8 +25,12 @@ create index if not exists FLW_PUBSUB_OUTBOX_LANE on FLW_PUBSUB_OUTBOX (LANE_, I
 create table if not exists FLW_PUBSUB_RESOURCE (
     NAME_ varchar_casesensitive(400) not null,
     EMULATOR_ boolean not null,
+    EMULATOR_HOST_ varchar_casesensitive(255),
     DATABASE_ varchar_casesensitive(255),
+    SERVER_ID_ bigint,
+    SERVER_VERSION_ integer,
     PROJECT_ varchar_casesensitive(255),
+    SERVED_ boolean default false not null,
     RETENTION_ bigint default 0 not null,
     primary key (NAME_, EMULATOR_)
 );
