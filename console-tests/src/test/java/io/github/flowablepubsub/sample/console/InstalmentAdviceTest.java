@@ -275,6 +275,27 @@ class InstalmentAdviceTest extends ConsoleFixture {
     }
 
     @Test
+    void aSuspectedResendLinksToItsOriginal_andARetryBooksItAsASecondPayment() throws IOException {
+        begin("contract", "C-resend");
+        String body = "{'id': 'C-resend', 'amount': 30}";
+        // An empty event id is no deduplication key.
+        long first = publish("paid", body, "", MessageState.DONE);
+        long second = publish("paid", body, "", MessageState.PARKED);
+
+        assertThat(message(second))
+                .contains("resend", "retry", "none", "ends this wait")
+                .doesNotContain("still parked");
+        assertThat(linksTo(first)).isNotEmpty();
+        assertThat(bookings).containsExactly(30);
+        browser.wholePictures("suspected-resend");
+        press("Retry");
+        browser.click(By.cssSelector("dialog .main"));
+
+        soon().until(() -> inbox.get(second).orElseThrow().state() == MessageState.DONE);
+        assertThat(bookings).containsExactly(30, 30);
+    }
+
+    @Test
     void aConflictingDuplicateLinksToItsOriginal_notToAnotherPaymentOfTheSameOrder() throws IOException {
         previewEntry(begin("contract", "C-4"));
         confirm("The message was entered");

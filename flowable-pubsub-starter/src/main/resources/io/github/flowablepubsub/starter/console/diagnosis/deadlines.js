@@ -7,6 +7,9 @@ import { orderOf } from "./order.js";
 
 const MAX_DEADLINES = 3;
 
+/** A conflict may be a suspected resend, so an operator must not count on it to hold the timer. */
+const MAY_HOLD_NO_TIMER = new Set(["SUBSCRIPTION_GONE", "DUPLICATE_CONFLICT"]);
+
 /**
  * @param {EndingTimer} timer
  * @param {HeldTimer[]} heldTimers
@@ -97,7 +100,7 @@ export function deadlinesOfMessage(row, timeline) {
 function describeTimers(waits, timeline) {
   const { instances, waiting, heldTimers } = timeline;
   const parked = unfinishedMessages(timeline).filter(
-    (message) => message.state === "PARKED" && !isUnreceived(message) && message.reason !== "SUBSCRIPTION_GONE",
+    (message) => message.state === "PARKED" && !isUnreceived(message) && !MAY_HOLD_NO_TIMER.has(message.reason ?? ""),
   );
   const hasParked = (/** @type {Wait} */ wait) => !wait.byLookup && parked.some((message) => fits(message, wait));
   const order = orderOf(instances);
