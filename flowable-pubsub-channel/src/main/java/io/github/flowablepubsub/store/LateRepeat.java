@@ -50,8 +50,8 @@ public record LateRepeat(String key, Holder original) {
 
     /** Returns the error of a late repeat that is parked at once. */
     static String error(Holder original) {
-        return "It has the CloudEvents id and the content of message " + original.messageId() + ". "
-                + Suspicion.OPT_OUT;
+        return "It has the CloudEvents id and the content of message " + original.messageId()
+                + ". If it is no resend, retry it. " + Suspicion.OPT_OUT;
     }
 
     /** Records the suspicion on rows that were just inserted. Their originals may have been inserted with them. */

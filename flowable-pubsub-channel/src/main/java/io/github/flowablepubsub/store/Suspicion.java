@@ -51,7 +51,7 @@ public record Suspicion(@Nullable Long original, @Nullable Long entry, @Nullable
     /** Returns the error with which the message is parked; null if it may trigger its receivers. */
     public @Nullable ErrorText objection() {
         if (original != null) {
-            return ErrorText.of(resendOf(original) + ". " + OPT_OUT);
+            return ErrorText.of(resendOf(original) + ". If it is no resend, retry it. " + OPT_OUT);
         }
         return entry == null ? null : realMessageOf(entry);
     }
