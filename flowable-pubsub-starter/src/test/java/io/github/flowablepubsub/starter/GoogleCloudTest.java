@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * Tests authentication, the check of Pub/Sub subscription settings, and publishing, against a local Pub/Sub server with
@@ -141,27 +143,42 @@ class GoogleCloudTest {
 
     static Stream<Arguments> unfitSubscriptions() {
         return Stream.of(
-                Arguments.of("orphan", "topic: '_deleted-topic_'", "topic was deleted", false),
-                Arguments.of("detached", "detached: true", "detached from its topic", false),
-                Arguments.of("push", "push_config {push_endpoint: 'https://127.0.0.1/'}", "push subscription", false),
-                Arguments.of("table", "bigquery_config {table: 'a.b.c'}", "export subscription", false),
-                Arguments.of("bucket", "cloud_storage_config {bucket: 'b'}", "export subscription", false),
-                Arguments.of(
-                        "replay", "topic_message_retention_duration {seconds: 864000}", "window to 10 days", true));
+                Arguments.of("orphan", "topic: '_deleted-topic_'", "topic was deleted"),
+                Arguments.of("detached", "detached: true", "detached from its topic"),
+                Arguments.of("push", "push_config {push_endpoint: 'https://127.0.0.1/'}", "push subscription"),
+                Arguments.of("table", "bigquery_config {table: 'a.b.c'}", "export subscription"),
+                Arguments.of("bucket", "cloud_storage_config {bucket: 'b'}", "export subscription"));
     }
 
     @ParameterizedTest
     @MethodSource("unfitSubscriptions")
-    void aMisconfiguredSubscriptionIsReportedInTheConsumerStatus(
-            String key, String settings, String finding, boolean up) throws IOException {
+    void aMisconfiguredSubscriptionIsReportedInTheConsumerStatus(String key, String settings, String finding)
+            throws IOException {
         google.readable.put(SUBSCRIPTIONS + key, TextFormat.parse(settings, Subscription.class));
         app.inbound(key, "");
         await().untilAsserted(() -> assertThat(app.consumers(key))
                 .singleElement()
                 .satisfies(consumer -> {
                     assertThat(consumer.findings()).singleElement().asString().contains(finding);
-                    assertThat(consumer.isUp()).isEqualTo(up);
+                    assertThat(consumer.isUp()).isFalse();
                 }));
+    }
+
+    @Test
+    void aTopicsLongRetentionIsRecorded_andIsNoFinding() throws IOException {
+        String settings = "topic_message_retention_duration {seconds: 864000}";
+        google.readable.put(SUBSCRIPTIONS + "replay", TextFormat.parse(settings, Subscription.class));
+        JdbcTemplate database = new JdbcTemplate(app.context().getBean(DataSource.class));
+
+        app.inbound("replay", "");
+
+        await().untilAsserted(() -> assertThat(database.queryForList(
+                        "select RETENTION_ from FLW_PUBSUB_RESOURCE where NAME_ = ?",
+                        Long.class,
+                        SUBSCRIPTIONS + "replay"))
+                .containsExactly(864_000L));
+        assertThat(app.consumers("replay")).singleElement().satisfies(consumer -> assertThat(consumer.findings())
+                .isEmpty());
     }
 
     @Test
