@@ -36,6 +36,9 @@ class JavaApiTest {
     private static final String BASE = "io.github.flowablepubsub.";
     private static final Pattern OUR_TYPE = Pattern.compile(Pattern.quote(BASE) + "[a-z.]*[A-Z][\\w$]*");
 
+    /** The one deliberate break. The promise allows it only with an upgrade step. */
+    private static final String REMOVED = BASE + "connection.DefaultCredentials.candidates";
+
     private static Set<String> listed;
     private static List<JApiClass> types;
     private static List<JApiClass> released;
@@ -160,7 +163,9 @@ class JavaApiTest {
                         BASE + "channel.ReceiverLookup.find",
                         BASE + "engine.PubSubSettings.PubSubSettings",
                         BASE + "inbox.MessageState.PARKED");
-        assertThat(breaks).isEmpty();
+        assertThat(breaks).containsExactly(REMOVED + ": METHOD_REMOVED");
+        assertThat(Release.CURRENT.read("CHANGELOG.md"))
+                .contains("`DefaultCredentials` has lost its `candidates`. **Upgrade:**");
     }
 
     @Test
@@ -174,7 +179,7 @@ class JavaApiTest {
         assertThat(before)
                 .contains(BASE + "inbox.InboxMessage.messageId")
                 .filteredOn(component -> !after.contains(component))
-                .isEmpty();
+                .containsExactly(REMOVED);
     }
 
     private static List<String> components(CtClass type) throws NotFoundException {

@@ -201,7 +201,7 @@ final class NamesProbe {
         http.get(INBOX + "/orders/search", Map.of("q", "early"));
         http.get(INBOX + "/orders/similar", Map.of("q", "INV-1"));
         http.get(INBOX + "/messages/similar", Map.of("q", misspelled));
-        http.get(INBOX + "/messages/timeline", Map.of("q", row(message("done", "STATE_ = 'DONE'"))));
+        http.get(INBOX + "/messages/timeline", Map.of("q", row(message("done", "chair", "STATE_ = 'DONE'"))));
         await().until(() -> http.get(INBOX + "/findings").toString().contains("misnamed"));
 
         String send =
@@ -338,9 +338,13 @@ final class NamesProbe {
         return route.substring(INBOX.length() + 1);
     }
 
-    /** Publishes a message, waits until its inbox row meets the SQL condition, and returns the message's HTTP path. */
     private String message(String order, String condition) {
-        byte[] body = ("{\"order\": \"" + order + "\", \"item\": \"desk\"}").getBytes(StandardCharsets.UTF_8);
+        return message(order, "desk", condition);
+    }
+
+    /** Publishes a message, waits until its inbox row meets the SQL condition, and returns the message's HTTP path. */
+    private String message(String order, String item, String condition) {
+        byte[] body = ("{\"order\": \"" + order + "\", \"item\": \"" + item + "\"}").getBytes(StandardCharsets.UTF_8);
         String id = pubSub.publish("orders", body, Map.of(), order);
         String query = "select ID_ from FLW_PUBSUB_INBOX where MESSAGE_ID_ = ? and " + condition;
         List<Long> rows = await(condition)
