@@ -56,7 +56,20 @@ class AdminUiTest {
             repair(browser, page, processes);
             findFailedLine(browser, page, processes);
             sample.await("(?s)parked as PROCESS_FAILED.*(" + FAILED_LINE + ")");
+            moveAndDeleteTheJobOfAResend(processes);
         }
+    }
+
+    private static void moveAndDeleteTheJobOfAResend(ProcessApi api) throws IOException, InterruptedException {
+        String order = "A-4900";
+        String first = api.parkResend(order);
+
+        api.moveAllJobs();
+        String second = api.awaitJobOtherThan(first, order);
+        api.deleteJob(second);
+        api.awaitJobOtherThan(second, order);
+
+        assertThat(api.invoices(order)).isEqualTo(1);
     }
 
     /** Picks the sample's port in advance, because the Admin UI starts at the same time and needs that port. */

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** A minimal client for the sample's REST API. */
@@ -58,6 +59,25 @@ final class ProcessApi {
                     <serviceTask id="invoice" flowable:delegateExpression="${rechnungStellen}"/>
                     </process>""");
 
+    /** Hands the order over twice, and invoices each completion. The provider's two messages are equal. */
+    private static final String HANDED_OVER_TWICE = HAND_OVER
+            .replace("hand-over", "twice")
+            .replace(
+                    "</process>",
+                    """
+                    <sequenceFlow sourceRef="start" targetRef="send"/>
+                    <sequenceFlow sourceRef="start" targetRef="wait"/>
+                    <receiveTask id="wait">
+                      <extensionElements>
+                        <flowable:eventType>auftragAbgeschlossen</flowable:eventType>
+                        <flowable:eventCorrelationParameter name="auftragId" value="${execution.processInstanceBusinessKey}"/>
+                      </extensionElements>
+                    </receiveTask>
+                    <sequenceFlow sourceRef="wait" targetRef="rechnungStellen"/>
+                    <manualTask id="rechnungStellen"/>
+                    <sequenceFlow sourceRef="rechnungStellen" targetRef="wait"/>
+                    </process>""");
+
     private final HttpClient http = HttpClient.newHttpClient();
     private final ObjectMapper json = new ObjectMapper();
     private final String url;
@@ -85,7 +105,32 @@ final class ProcessApi {
     String failStep(String order) throws IOException, InterruptedException {
         deploy(FAILING_STEP);
         start("failing-step", order);
-        return await().atMost(PATIENCE).until(() -> deadLetterJobOf(order), job -> !job.isEmpty());
+        return awaitJobOtherThan("", order);
+    }
+
+    /** Starts an order whose completion is sent twice. Returns the job of the parked copy. */
+    String parkResend(String order) throws IOException, InterruptedException {
+        deploy(HANDED_OVER_TWICE);
+        start("twice", order);
+        return awaitJobOtherThan("", order);
+    }
+
+    /** Waits for the order's dead-letter job, and returns its id. */
+    String awaitJobOtherThan(String earlier, String order) {
+        return await().atMost(PATIENCE)
+                .until(() -> deadLetterJobOf(order), job -> !job.isEmpty() && !job.equals(earlier));
+    }
+
+    /** Moves all dead-letter jobs in one request, as a script does after an outage. */
+    void moveAllJobs() throws IOException, InterruptedException {
+        List<String> ids = data("/management/deadletter-jobs?size=100").findValuesAsText("id");
+        send(request("/management/deadletter-jobs")
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString(json.writeValueAsString(Map.of("action", "move", "jobIds", ids)))));
+    }
+
+    void deleteJob(String id) throws IOException, InterruptedException {
+        send(request("/management/deadletter-jobs/" + id).DELETE());
     }
 
     private String deadLetterJobOf(String order) throws IOException, InterruptedException {
