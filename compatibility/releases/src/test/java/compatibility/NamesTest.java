@@ -44,6 +44,8 @@ class NamesTest {
                         "a discard continues with before",
                         "metric flowable.pubsub.messages.parked COUNTER reason");
         assertThat(released.stream().filter(name -> !current.contains(name)))
+                // The release's JSON schema listed this option, but a file that set it was refused.
+                .filteredOn(name -> !name.startsWith("inbound.policy.events.*.parking.laterMessages"))
                 .as("names that are gone")
                 .isEmpty();
     }
