@@ -7,7 +7,7 @@ if [ -d "$1" ]; then present=$(ls "$1"); else present=$(jar tf "$1"); fi
 grep -q 'flowable-engine-[0-9].*\.jar$' <<< "$present" || { echo "$1 has no flowable-engine jar. Name the app's war, or its WEB-INF/lib"; exit 1; }
 if grep -Eq '(^|/)(flowable-engine-[56]|spring-boot-([12]|3\.0))\..*jar$' <<< "$present"; then
   echo "$1 can't load the starter, which needs Flowable 7.0 and Spring Boot 3.1 or later."
-  echo "Add the jars to flowable-rest 7.2 or later instead, and point the Admin UI at it. See docs/flowable-rest.md"
+  echo "Add the jars to flowable-rest 7.2 or later instead, and point the Admin UI at it. See docs/versions.md#flowable-rest"
   exit 1
 fi
 version=$(awk -F '</?version>' 'NF > 1 { print $2; exit }' "$(dirname "$0")/../../pom.xml")

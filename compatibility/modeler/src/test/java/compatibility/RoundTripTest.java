@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The models that users copy survive Flowable Modeler, and the losses that {@code docs/modelers.md} lists are real. */
+/** The models that users copy survive Flowable Modeler, and the losses that {@code docs/modelling.md} lists are real. */
 class RoundTripTest {
 
     private static final Path DOCS = Path.of("../../docs");

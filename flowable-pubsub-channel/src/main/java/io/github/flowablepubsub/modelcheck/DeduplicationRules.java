@@ -137,6 +137,7 @@ record DeduplicationRules(Deployed deployed, Inbound channel) {
                         problem,
                         BOOKED_AGAIN,
                         "Correct the option, or add the " + needed + " to the event. If an app's .bar file has"
-                                + " replaced the event, deploy your own .event file again; see docs/modelers.md.");
+                                + " replaced the event, deploy your own .event file again; see"
+                                + " docs/modelling.md#an-apps-bar-file-replaces-your-events.");
     }
 }

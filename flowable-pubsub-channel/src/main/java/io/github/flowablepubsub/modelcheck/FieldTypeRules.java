@@ -39,6 +39,6 @@ record FieldTypeRules(Deployed deployed) {
                                 + ", as Flowable's Modeler generates it for an app's .bar file.",
                         "A number in such a field is sent and received as text, and an array or object parks its message.",
                         "Deploy your own .event file with a type for each field, and export only the BPMN; see"
-                                + " docs/modelers.md."));
+                                + " docs/modelling.md#an-apps-bar-file-replaces-your-events."));
     }
 }

@@ -19,8 +19,8 @@ record OperatorAction(Kind kind, String actor, @Nullable String why, String mark
     private static final int MAX_ACTOR = 255;
     private static final int MAX_TEXT = 1000;
 
-    // Stored format: the statements of docs/erasing-data.md find an audit entry that ends with one of these texts and
-    // the key. Never reword.
+    // Stored format: the erasure statements of docs/databases.md find an audit entry that ends with one of these texts
+    // and the key. Never reword.
     private static final String NEW_KEY = ", new key ";
     private static final String FORMER_KEY = ", key ";
 

@@ -24,11 +24,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The statements of {@code docs/erasing-data.md} remove all rows of one order, and none of another. */
+/** The statements of {@code docs/databases.md} remove all rows of one order, and none of another. */
 @Tag("extended")
 class ErasureTest {
 
-    private static final String PAGE = "docs/erasing-data.md";
+    private static final String PAGE = "docs/databases.md";
 
     /** The tables in which each order has rows. The last one holds the text of a dead-letter job. */
     private static final List<String> TABLES = List.of(

@@ -44,7 +44,7 @@ class GeneratedEventsTest extends SharedShop {
                 .startsWith(
                         "INEFFECTIVE_OPTION in shop.channel, at policy.deduplication.key: The channel seems to bring"
                                 + " only paid, placed, without a field reference.")
-                .contains("counts as new", "docs/modelers.md");
+                .contains("counts as new", "docs/modelling.md#an-apps-bar-file-replaces-your-events");
 
         shop.deploy(withReference("paid"));
         assertNothingIsReported();

@@ -51,7 +51,7 @@ class ChannelUploadTest {
     @Test
     void uploadingAChannelWithAMisspelledOptionGets400_andTheCorrectedFileWorks()
             throws IOException, InterruptedException {
-        assertThat(Files.readString(Path.of("../docs/flowable-rest.md"))).contains(UPLOAD);
+        assertThat(Files.readString(Path.of("../docs/versions.md"))).contains(UPLOAD);
         try (PubSubServer pubSub = PubSubServer.start();
                 ConfigurableApplicationContext app = start(pubSub)) {
             HttpResponse<String> typo = upload(app, "payments.channel", CHANNEL.replace("subscription", "subscripton"));

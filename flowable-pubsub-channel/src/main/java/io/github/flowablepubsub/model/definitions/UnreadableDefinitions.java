@@ -104,7 +104,7 @@ public final class UnreadableDefinitions {
                         definition.deploymentId(),
                         cause(failure));
         if (failures(engine).put(new Id(kind, definition.id()), new Failure(text, System.nanoTime())) == null) {
-            log.warn("{}. {}, see docs/unreadable-definitions.md", text, consequence(kind));
+            log.warn("{}. {}, see docs/troubleshooting.md#unreadable-definitions", text, consequence(kind));
             log.debug("Failure while a definition was read", failure);
         }
     }
