@@ -4,6 +4,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.delivery.correlation.LostRaceException;
 import io.github.flowablepubsub.inbox.FailureKind;
 import io.github.flowablepubsub.store.DatabaseFailures;
+import io.github.flowablepubsub.store.ExceededLimits;
 import io.github.flowablepubsub.store.LostRaces;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,16 @@ public final class CompositeFailureClassifier {
     }
 
     public FailureKind kind(Throwable failure) {
+        return kind(failure, /* againInApplication= */ false);
+    }
+
+    /**
+     * Returns the kind of a failure. A step that {@linkplain ExceededLimits exceeds a limit} is blamed only from its
+     * message's second failure on, because a busy database or other work on the node may have caused one.
+     *
+     * @param againInApplication whether the application's code has failed, and the message's previous attempt too
+     */
+    FailureKind kind(Throwable failure, boolean againInApplication) {
         if (failure instanceof LostRaceException) {
             return FailureKind.RACE;
         }
@@ -38,7 +49,13 @@ public final class CompositeFailureClassifier {
                     failure.getClass().getName());
             log.debug("Failure of the classifier", e);
         }
-        return kind == null ? DatabaseFailures.kind(failure) : kind;
+        if (kind != null) {
+            return kind;
+        }
+        FailureKind standard = DatabaseFailures.kind(failure);
+        return standard == FailureKind.INFRASTRUCTURE && againInApplication && ExceededLimits.byApplication(failure)
+                ? FailureKind.PROCESS
+                : standard;
     }
 
     /**
