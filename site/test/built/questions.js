@@ -5,7 +5,7 @@
  * @type {Record<string, string[]>}
  */
 export const QUESTIONS = {
-  "maven dependency spring boot starter": ["README.md#usage", "quick-start/README.md#dependencies"],
+  "maven dependency spring boot starter": ["README.md#quick-start", "quick-start/README.md#dependencies"],
   "message arrived but process not continuing": [
     "docs/troubleshooting.md#troubleshooting",
     "docs/troubleshooting.md#find-the-message",
@@ -31,7 +31,7 @@ export const QUESTIONS = {
     "docs/testing.md#junit-5-without-spring",
   ],
   "what IAM roles do I need": ["docs/deployment.md#iam-roles"],
-  ".channel file example": ["README.md#usage", "docs/configuration.md#the-channel-file"],
+  ".channel file example": ["README.md#quick-start", "docs/configuration.md#the-channel-file"],
   "protobuf avro support": ["docs/message-formats.md#topics-with-a-schema", "docs/message-formats.md#body-formats"],
   "buffer table keeps growing": ["docs/databases.md#retention", "docs/delivery.md#backpressure"],
   "prometheus metrics": ["docs/deployment.md#5-metrics", "docs/monitoring.md#metrics"],

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Manual;
 import io.github.flowablepubsub.lab.Models;
@@ -17,18 +19,39 @@ import java.util.regex.Pattern;
 import org.flowable.engine.TaskService;
 import org.junit.jupiter.api.Test;
 
-/** The README's policy and the worked examples of {@code docs/delivery.md} do what the pages say. */
+/** The README's claims and the worked examples of {@code docs/delivery.md} do what the pages say. */
 class DeliveryExamplesTest {
 
     @Test
-    void theChannelPolicyShownInTheReadmeEqualsTheBuiltInDefaults() throws IOException {
+    void theReadmesChannelUsesTheDefaultsThatTheReadmeDescribes() throws IOException {
         ObjectMapper json = new ObjectMapper();
         JsonNode shown = json.readTree(Manual.block("README.md", "file: order.channel"));
         JsonNode defaults = json.readTree(
                 Files.readString(Path.of("src/main/resources/io/github/flowablepubsub/channel/channel-defaults.json")));
-        for (String setting : List.of("/policy/ack", "/policy/buffer/timeToLive", "/policy/parking/onNoMatch")) {
-            assertThat(shown.requiredAt(setting)).isEqualTo(defaults.at(setting));
-        }
+
+        assertThat(shown.has("policy")).isFalse();
+        assertThat(Manual.read("README.md")).contains("acked once it is stored, buffered for up to seven days");
+        assertThat(List.of("/policy/ack", "/policy/buffer/timeToLive", "/policy/parking/onNoMatch"))
+                .map(setting -> defaults.requiredAt(setting).asText())
+                .containsExactly("afterStore", "P7D", "park");
+    }
+
+    /** The sample's ComparisonTest checks the whole table against a run. */
+    @Test
+    void theReadmesOutcomesAreThoseOfTheComparison() {
+        List<List<String>> compared = rowsWithLosses("docs/comparison.md").stream()
+                .map(row -> List.of(row.get(0), row.get(3), row.get(4), row.get(6))) // AUTO_ACK, nack and afterStore
+                .toList();
+
+        assertThat(rowsWithLosses("README.md")).hasSize(4).isSubsetOf(compared);
+    }
+
+    private static List<List<String>> rowsWithLosses(String page) {
+        return Manual.read(page)
+                .lines()
+                .filter(line -> line.matches("[|].*(LOST|TWICE).*"))
+                .map(Splitter.on('|').trimResults(CharMatcher.anyOf(" *")).omitEmptyStrings()::splitToList)
+                .toList();
     }
 
     @Test
