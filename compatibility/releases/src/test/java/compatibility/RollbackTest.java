@@ -78,7 +78,9 @@ class RollbackTest extends Deployments {
         shipments.storeEveryState(start(Release.CURRENT), "new-");
         stop(Release.CURRENT);
 
-        Release.CURRENT.documentedSql("docs/upgrading.md", "rollback").forEach(shipments.jdbc::execute);
+        Release.CURRENT
+                .documentedSql("compatibility/upgrading-earlier-builds.md", "rollback")
+                .forEach(shipments.jdbc::execute);
 
         assertThat(property("version")).isEqualTo("3");
         assertThat(columnNames()).containsAll(schema3);

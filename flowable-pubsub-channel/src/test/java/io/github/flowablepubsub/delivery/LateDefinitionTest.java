@@ -158,7 +158,7 @@ class LateDefinitionTest {
         String next = lab.inbox.messageInState(publish("4712"), "WAITING").messageId();
         lab.inbox.sql("update FLW_PUBSUB_INBOX set LAST_ERROR_ = null where REASON_ = 'HELD_BACK'");
 
-        lab.inbox.sql(Manual.block("docs/upgrading.md", "sql: read keys again"));
+        lab.inbox.sql(Manual.block("compatibility/upgrading-earlier-builds.md", "sql: read keys again"));
         deployEvent();
         lab.inbox.messageInState(next, "DONE");
 
