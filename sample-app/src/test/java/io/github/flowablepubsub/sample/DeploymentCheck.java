@@ -216,7 +216,7 @@ class DeploymentCheck {
             Visitor anonymous = new Visitor(replica, Map.of());
             anonymous.expect(200, "/orders/public/invoices");
             anonymous.expect(401, "/orders/1/invoices", INBOX, JOBS);
-            Visitor.withPassword(replica, "erika").expect(403, pathOf("admin-ui.md", "forbidden"), JOBS);
+            Visitor.withPassword(replica, "erika").expect(403, pathOf("deployment.md", "forbidden"), JOBS);
             Visitor erika = Visitor.throughLoginForm(replica, "erika");
             erika.act(INBOX + "/" + parkAndStartOrder(erika, "4712") + "/retry", "{}");
             awaitOneInvoice(erika, "4712");

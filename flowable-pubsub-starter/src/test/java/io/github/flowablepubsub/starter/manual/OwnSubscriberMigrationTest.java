@@ -51,6 +51,21 @@ class OwnSubscriberMigrationTest {
                             "<serviceTask id=\"book\" flowable:expression=\"${booked.add(orderId.concat(' ').concat(amount))}\"/>"))
             .replace(Models.MESSAGE, "PaymentReceived");
 
+    private static final String CHANNEL =
+            """
+            {
+              "key": "payments", "channelType": "inbound", "type": "pubsub",
+              "subscription": "payments-sub",
+              "channelEventKeyDetection": { "fixedValue": "paymentReceived" },
+              "correlation": { "messageName": "PaymentReceived", "processDefinitionKey": "order", "variable": "orderId" }
+            }""";
+    private static final String EVENT =
+            """
+            { "key": "paymentReceived", "payload": [
+              { "name": "orderId", "type": "string", "correlationParameter": true },
+              { "name": "amount", "type": "long" }
+            ] }""";
+
     private final TestApp app = new TestApp();
     private final String database = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
     private final List<String> booked = new CopyOnWriteArrayList<>();
@@ -216,8 +231,8 @@ class OwnSubscriberMigrationTest {
             app.server.expireLeases(SUBSCRIPTION);
             node.getBean(EventRepositoryService.class)
                     .createDeployment()
-                    .addChannelDefinition("p.channel", Manual.block("docs/migration.md", "file: takeover.channel"))
-                    .addEventDefinition("p.event", Manual.block("docs/migration.md", "file: takeover.event"))
+                    .addChannelDefinition("p.channel", CHANNEL)
+                    .addEventDefinition("p.event", EVENT)
                     .deploy();
 
             TestInbox inbox = new TestInbox(app.server, node.getBean(DataSource.class));
