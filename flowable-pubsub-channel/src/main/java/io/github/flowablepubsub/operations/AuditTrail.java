@@ -29,8 +29,14 @@ record AuditTrail(InboxSession session) {
      *
      * @param operation the id of the bulk operation; null for the operation's first audit entry
      */
-    static String mark(@Nullable Long operation) {
+    private static String mark(@Nullable Long operation) {
         return operation == null ? FIRST : FURTHER + operation + ", ";
+    }
+
+    /** Returns an action as a part of a bulk operation. A null {@code operation} begins one, under the key. */
+    static OperatorAction inBulk(OperatorAction action, @Nullable Long operation, @Nullable String key) {
+        return new OperatorAction(
+                action.kind(), action.actor(), action.why(), mark(operation), operation == null ? key : null);
     }
 
     static boolean beginsBulk(AuditEntry entry) {
@@ -77,16 +83,39 @@ record AuditTrail(InboxSession session) {
     static void requireOwn(InboxTransactions transactions, long operation, OperatorAction action) {
         boolean own = transactions
                 .call(session -> new AuditTrail(session).entry(operation))
-                .filter(first -> beginsBulk(first)
-                        && first.action().equals(action.kind().name())
-                        && action.actor().equals(first.actor())
-                        && Objects.equals(action.why(), first.why()))
+                .filter(first -> begins(first, action))
                 .isPresent();
         if (!own) {
             throw new IllegalArgumentException(
                     "operation is " + operation
                             + ", which is no bulk operation with this action, actor and reason. Leave it out to begin a new one");
         }
+    }
+
+    private static boolean begins(AuditEntry first, OperatorAction action) {
+        return beginsBulk(first)
+                && first.action().equals(action.kind().name())
+                && action.actor().equals(first.actor())
+                && Objects.equals(action.why(), first.why());
+    }
+
+    /**
+     * Returns the known bulk operation, or else the one that another call has begun with this key and action; null if
+     * there is none. Ask before each change, because a request and its repetition can run at the same time.
+     */
+    static @Nullable Long resolve(
+            InboxTransactions transactions, @Nullable Long known, @Nullable String key, OperatorAction action) {
+        if (known != null || key == null) {
+            return known;
+        }
+        return transactions
+                .call(session -> session.actions()
+                        .auditBy(ActionMapper.AuditColumn.OPERATION_KEY_, List.of(key), RECENT_ENTRIES))
+                .stream()
+                .filter(first -> begins(first, action))
+                .map(AuditEntry::id)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the id of the newest bulk operation that began with this message. */

@@ -44,6 +44,7 @@ final class BulkRepair {
     private final InboxFilter filter;
     private final String actor;
     private final @Nullable String why;
+    private final FailedMessageGroups failures;
 
     private final List<RepairResult> examples = new ArrayList<>();
     private final List<Long> leftOut = new ArrayList<>();
@@ -51,6 +52,8 @@ final class BulkRepair {
     private int done;
     private int others;
     private @Nullable Long operation;
+    private @Nullable String operationKey;
+    private Map<Long, String> versions = Map.of();
 
     BulkRepair(
             InboxTransactions transactions,
@@ -71,6 +74,7 @@ final class BulkRepair {
         this.filter = kind == Kind.RETRY ? MessageQueries.retryable(filter) : MessageQueries.unfinished(filter);
         this.actor = actor;
         this.why = why;
+        this.failures = new FailedMessageGroups(transactions);
     }
 
     /**
@@ -147,14 +151,15 @@ final class BulkRepair {
     /**
      * Retries or discards the given messages, if they still match the filter.
      *
-     * @param continued the audit trail id of the bulk operation to add these changes to; null to begin a new bulk
-     *     operation
+     * @param seen the versions that the operator saw, by row id. A message that now has another is skipped
      */
-    InboxBulk selected(Collection<Long> ids, @Nullable Long continued, TimeLimit limit) {
-        if (continued != null) {
-            AuditTrail.requireOwn(transactions, continued, new OperatorAction(kind, actor, why));
+    InboxBulk selected(Collection<Long> ids, Map<Long, String> seen, InboxBulk.Step step, TimeLimit limit) {
+        operation = step.operation();
+        operationKey = step.operationKey();
+        versions = seen;
+        if (operation != null) {
+            AuditTrail.requireOwn(transactions, operation, new OperatorAction(kind, actor, why));
         }
-        operation = continued;
         List<Position> positions = new ArrayList<>();
         for (List<Long> page : Lists.partition(ids.stream().distinct().sorted().toList(), PAGE)) {
             Map<Long, InboxMessage> matching = Maps.uniqueIndex(matching(page), InboxMessage::id);
@@ -176,11 +181,29 @@ final class BulkRepair {
                 }
             }
         }
+        if (operationKey != null) { // an earlier copy of this call may have changed all the messages
+            operation = AuditTrail.resolve(transactions, operation, operationKey, new OperatorAction(kind, actor, why));
+        }
         return result(null);
     }
 
+    /** Reads those of the messages that match the filter, and are as the operator saw them. */
     private List<InboxMessage> matching(List<Long> ids) {
-        return transactions.call(session -> session.operators().among(filter, ids));
+        return transactions.call(session -> session.operators().among(filter, ids)).stream()
+                .filter(this::hasSeenVersion)
+                .toList();
+    }
+
+    private boolean hasSeenVersion(InboxMessage message) {
+        String seen = versions.get(message.id());
+        return seen == null || seen.equals(message.version()) || seen.equals(failures.versionWithCause(message));
+    }
+
+    /** Returns the action for the next change. It begins the operation if no call has done that yet. */
+    private OperatorAction nextAction() {
+        OperatorAction action = new OperatorAction(kind, actor, why);
+        operation = AuditTrail.resolve(transactions, operation, operationKey, action);
+        return AuditTrail.inBulk(action, operation, operationKey);
     }
 
     private RepairResult notAsSeen(long id) {
@@ -211,7 +234,7 @@ final class BulkRepair {
     }
 
     private RepairResult change(Seen seen) {
-        OperatorAction action = new OperatorAction(kind, actor, why, AuditTrail.mark(operation));
+        OperatorAction action = nextAction();
         return kind == Kind.DISCARD
                 ? repair.discard(seen, action, LOCK_TIMEOUT)
                 : repair.retry(seen, action, LOCK_TIMEOUT);

@@ -46,19 +46,14 @@ record JobRetry(InboxTransactions transactions, InstanceQueries instances, DeadN
                 session -> retryJob(session, instance, job, action) != null || unlock(session, instance, job, action));
     }
 
-    /**
-     * Retries jobs of process or case instances, each in a transaction of its own.
-     *
-     * @param continued the audit trail id of the bulk operation to add these retries to; null to start a new bulk
-     *     operation
-     */
-    FailedJobs.Retried retryJobs(
-            Collection<String> jobs, @Nullable Long continued, OperatorAction action, TimeLimit limit) {
-        if (continued != null) {
-            AuditTrail.requireOwn(transactions, continued, action);
+    /** Retries jobs of process or case instances, each in a transaction of its own. */
+    FailedJobs.Retried retryJobs(Collection<String> jobs, InboxBulk.Step step, OperatorAction action) {
+        TimeLimit limit = new TimeLimit(step.within());
+        Long operation = step.operation();
+        if (operation != null) {
+            AuditTrail.requireOwn(transactions, operation, action);
         }
         Set<String> distinct = new LinkedHashSet<>(jobs);
-        Long operation = continued;
         int done = 0;
         List<String> remaining = new ArrayList<>();
         for (String job : distinct) {
@@ -66,9 +61,9 @@ record JobRetry(InboxTransactions transactions, InstanceQueries instances, DeadN
                 remaining.add(job);
                 continue;
             }
+            operation = AuditTrail.resolve(transactions, operation, step.operationKey(), action);
             Long begun = operation;
-            OperatorAction marked =
-                    new OperatorAction(action.kind(), action.actor(), action.why(), AuditTrail.mark(begun));
+            OperatorAction marked = AuditTrail.inBulk(action, begun, step.operationKey());
             AtomicReference<Long> first = new AtomicReference<>(begun);
             boolean retried = unlessMoved(job, session -> {
                 FailedJob failed = retryJob(session, null, job, marked);
@@ -84,6 +79,7 @@ record JobRetry(InboxTransactions transactions, InstanceQueries instances, DeadN
                 done++;
             }
         }
+        operation = AuditTrail.resolve(transactions, operation, step.operationKey(), action);
         return new FailedJobs.Retried(done, distinct.size() - done - remaining.size(), remaining, operation);
     }
 

@@ -87,6 +87,7 @@ record MessageQueries(InboxTransactions transactions) {
                 match -> counts.merge(new InboxCount(match.event(), match.state(), match.reason(), 0L), 1L, Long::sum));
         return new InboxSelection(
                 selected.stream().map(Match::id).toList(),
+                selected.stream().map(Match::version).toList(),
                 counts.entrySet().stream()
                         .map(count -> new InboxCount(
                                 count.getKey().event(),

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param why null if the operator gave no reason
  * @param mark a prefix for the audit entry's detail text, which links the audit entry to a bulk operation; empty for a
  *     single action
+ * @param operationKey the caller's key of the bulk operation that this action begins; null for any other action
  */
-record OperatorAction(Kind kind, String actor, @Nullable String why, String mark) {
+record OperatorAction(Kind kind, String actor, @Nullable String why, String mark, @Nullable String operationKey) {
     private static final int MAX_ACTOR = 255;
     private static final int MAX_TEXT = 1000;
 
@@ -53,12 +54,13 @@ record OperatorAction(Kind kind, String actor, @Nullable String why, String mark
     }
 
     OperatorAction(Kind kind, String actor, @Nullable String why) {
-        this(kind, actor, why, "");
+        this(kind, actor, why, "", null);
     }
 
     /** Writes the audit entry, in the transaction of the change. */
     void audit(InboxSession session, ActionMapper.Subject subject, String detail) {
-        session.actions().audit(subject, kind.name(), actor, why, Texts.storable(mark + detail, MAX_TEXT));
+        session.actions()
+                .audit(subject, kind.name(), actor, why, Texts.storable(mark + detail, MAX_TEXT), operationKey);
     }
 
     /**

@@ -8,8 +8,10 @@ import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxGroups;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.inbox.MessageVersion;
 import io.github.flowablepubsub.inbox.Reason;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -48,7 +50,19 @@ public interface OperatorMapper {
     List<InboxCount> count(InboxFilter filter, int limit);
 
     /** A message that matches a filter. */
-    record Match(Long id, @Nullable String event, MessageState state, @Nullable String reason) {}
+    record Match(
+            Long id,
+            @Nullable String event,
+            MessageState state,
+            @Nullable String reason,
+            Integer attempts,
+            @Nullable OffsetDateTime nextAttempt,
+            @Nullable OffsetDateTime failedSince,
+            @Nullable OffsetDateTime waitingSince) {
+        public String version() {
+            return MessageVersion.of(state, reason, attempts, nextAttempt, failedSince, waitingSince);
+        }
+    }
 
     /** Returns the oldest or newest matching messages. The filter must name only unfinished states. */
     List<Match> matches(InboxFilter filter, boolean newest, int limit);
@@ -63,6 +77,10 @@ public interface OperatorMapper {
             @Nullable String event,
             MessageState state,
             @Nullable String reason,
+            Integer attempts,
+            @Nullable OffsetDateTime nextAttempt,
+            @Nullable OffsetDateTime failedSince,
+            @Nullable OffsetDateTime waitingSince,
             String channelKey,
             String channelTenantId,
             String tenant,
@@ -74,6 +92,10 @@ public interface OperatorMapper {
                     row.eventKey(),
                     row.state(),
                     row.reason(),
+                    row.attempts(),
+                    row.nextAttempt(),
+                    row.failedSince(),
+                    row.waitingSince(),
                     row.channelKey(),
                     row.channelTenantId(),
                     row.tenantId(),
@@ -82,7 +104,7 @@ public interface OperatorMapper {
         }
 
         public Match match() {
-            return new Match(id, event, state, reason);
+            return new Match(id, event, state, reason, attempts, nextAttempt, failedSince, waitingSince);
         }
 
         public ChannelId channel() {
@@ -98,6 +120,10 @@ public interface OperatorMapper {
      * roughly to the newest messages.
      */
     List<String> recentEvents(ChannelId channel, int limit);
+
+    /** Returns the random value that the schema scripts have stored for hashing error texts; null if it is gone. */
+    @Nullable
+    String causeSecret();
 
     /** Reads one message, null when there is no such row. */
     @Nullable

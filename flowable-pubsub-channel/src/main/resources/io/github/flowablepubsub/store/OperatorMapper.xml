@@ -92,7 +92,13 @@
         <include refid="criteria"/>
     </select>
 
-    <sql id="matching">select i.ID_, i.EVENT_KEY_, i.STATE_, i.REASON_ <include refid="fromMatching"/></sql>
+    <!-- The columns of a Match, in the order of its components. -->
+    <sql id="match">
+        i.ID_, i.EVENT_KEY_, i.STATE_, i.REASON_, i.ATTEMPTS_,
+        <include refid="pubsub.micros"><property name="column" value="i.NEXT_ATTEMPT_"/></include> NEXT_ATTEMPT_,
+        <include refid="pubsub.micros"><property name="column" value="i.FAILED_SINCE_"/></include> FAILED_SINCE_,
+        <include refid="pubsub.micros"><property name="column" value="i.WAITING_SINCE_"/></include> WAITING_SINCE_
+    </sql>
 
     <sql id="fromMatching">
         from ${prefix}FLW_PUBSUB_INBOX i
@@ -102,7 +108,7 @@
     <select id="count" resultType="io.github.flowablepubsub.inbox.InboxCount" flushCache="true">
         <include refid="pubsub.select"/> EVENT_KEY_, STATE_, REASON_, count(*) MESSAGES_ from (
             <foreach collection="filter.states" item="s" index="n" separator=" union all ">
-                select * from (<include refid="matching"/> limit #{limit}) c_${n}
+                select * from (select i.EVENT_KEY_, i.STATE_, i.REASON_ <include refid="fromMatching"/> limit #{limit}) c_${n}
             </foreach>) m
         group by EVENT_KEY_, STATE_, REASON_
     </select>
@@ -110,14 +116,16 @@
     <!-- "+ 0" keeps the planner from walking the primary key through the finished rows. -->
     <select id="matches" resultType="io.github.flowablepubsub.store.OperatorMapper$Match" flushCache="true">
         <include refid="pubsub.select"/> * from (
-            <foreach collection="filter.states" item="s" separator=" union all "><include refid="matching"/></foreach>) m
+            <foreach collection="filter.states" item="s" separator=" union all ">
+                select <include refid="match"/> <include refid="fromMatching"/>
+            </foreach>) m
         order by ID_ + 0 <if test="newest">desc</if> limit #{limit}
     </select>
 
     <select id="keyedMatches" resultType="io.github.flowablepubsub.store.OperatorMapper$KeyedMatch" flushCache="true">
         <include refid="pubsub.select"/> * from (
             <foreach collection="filter.states" item="s" separator=" union all ">
-                select i.ID_, i.EVENT_KEY_, i.STATE_, i.REASON_, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.TENANT_ID_, i.CORRELATION_KEY_,
+                select <include refid="match"/>, i.CHANNEL_KEY_, i.CHANNEL_TENANT_ID_, i.TENANT_ID_, i.CORRELATION_KEY_,
                     <include refid="pubsub.micros"><property name="column" value="i.PUBLISHED_AT_"/></include> PUBLISHED_AT_
                 <include refid="fromMatching"/> and i.ID_ + 0 > #{after} and i.ID_ + 0 &lt; #{before}
             </foreach>) m
@@ -129,6 +137,10 @@
             select EVENT_KEY_ from ${prefix}FLW_PUBSUB_INBOX where CHANNEL_KEY_ = #{channel.key} and CHANNEL_TENANT_ID_ = #{channel.tenantId}
             order by CHANNEL_KEY_ desc, CHANNEL_TENANT_ID_ desc, MESSAGE_ID_ desc limit #{limit}) r
         where EVENT_KEY_ is not null
+    </select>
+
+    <select id="causeSecret" resultType="string" flushCache="true">
+        select VALUE_ from ${prefix}ACT_GE_PROPERTY where NAME_ = 'pubsub.cause.secret'
     </select>
 
     <select id="message" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">

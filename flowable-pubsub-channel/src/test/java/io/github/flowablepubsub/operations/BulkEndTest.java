@@ -3,6 +3,7 @@ package io.github.flowablepubsub.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Maps;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.lab.InterceptedDataSource;
 import io.github.flowablepubsub.lab.Lab;
@@ -14,6 +15,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,6 +115,55 @@ class BulkEndTest {
 
         assertThat(rest.done()).isEqualTo(9);
         assertThat(rest.remaining()).isEmpty();
+    }
+
+    @Test
+    void aRepeatedFirstCallContinuesTheOperationOfItsKey_unlessItsActorIsAnother() {
+        var step = new InboxBulk.Step(null, UUID.randomUUID().toString(), null);
+        InboxBulk lost = service.discardSelected(PARKED, ids.subList(0, 3), Map.of(), step, "erika", "obsolete");
+
+        InboxBulk nothingLeft = service.discardSelected(PARKED, ids.subList(0, 3), Map.of(), step, "erika", "obsolete");
+        InboxBulk repeated = service.discardSelected(PARKED, ids.subList(0, 9), Map.of(), step, "erika", "obsolete");
+        InboxBulk other = service.discardSelected(PARKED, ids, Map.of(), step, "kermit", "obsolete");
+
+        assertThat(List.of(nothingLeft, repeated))
+                .extracting(InboxBulk::operation)
+                .containsOnly(lost.operation());
+        assertThat(other.operation()).isGreaterThan(lost.operation());
+        assertThat(service.auditOperations(Long.MAX_VALUE, 2))
+                .extracting(AuditOperation::entries)
+                .containsExactly(1L, 9L);
+    }
+
+    @Test
+    void aFailingMessageIsSkippedAfterARepairOrWithAnotherCause_butNotAfterAFurtherAttempt() {
+        String error = "LAST_ERROR_ = 'java.lang.IllegalStateException at activity book ‖ %s'";
+        String update = "update FLW_PUBSUB_INBOX set %s where ID_ = %d";
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set STATE_ = 'OPEN', REASON_ = 'PROCESS_FAILED', ATTEMPTS_ = 1,"
+                + " FAILED_SINCE_ = dateadd(hour, -1, current_timestamp),"
+                + " NEXT_ATTEMPT_ = dateadd(hour, 1, current_timestamp), " + error.formatted("Timeout after 5 s"));
+        FailedMessages.Group seen = service.failedMessages().groups().get(0);
+        Map<Long, String> versions =
+                Maps.toMap(seen.ids(), id -> seen.versions().get(seen.ids().indexOf(id)));
+        String again = "ATTEMPTS_ = 2, NEXT_ATTEMPT_ = dateadd(hour, 2, current_timestamp), ";
+        lab.inbox.sql(update.formatted(again + error.formatted("Timeout after 7 s"), ids.get(0)));
+        lab.inbox.sql(update.formatted(again + error.formatted("No price list"), ids.get(1)));
+        lab.inbox.sql(update.formatted("FAILED_SINCE_ = current_timestamp", ids.get(2)));
+        lab.inbox.sql(update.formatted("ATTEMPTS_ = 0", ids.get(3)));
+
+        InboxBulk bulk = service.discardSelected(
+                InboxFilter.UNFINISHED.withChannel("orders"),
+                ids,
+                versions,
+                new InboxBulk.Step(null, null, null),
+                "erika",
+                "obsolete");
+
+        assertThat(bulk.done()).isEqualTo(7);
+        assertThat(bulk.examples())
+                .hasOnlyElementsOfType(RepairResult.NotAsSeen.class)
+                .extracting(RepairResult::id)
+                .containsExactlyInAnyOrderElementsOf(ids.subList(1, 4));
     }
 
     private void failAtTheFourthMessage(SQLException failure) {

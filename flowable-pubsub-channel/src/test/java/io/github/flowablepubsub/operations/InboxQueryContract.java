@@ -3,6 +3,7 @@ package io.github.flowablepubsub.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Lists;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.InboxContent;
@@ -210,8 +211,13 @@ public interface InboxQueryContract {
                 new InboxCount("e", MessageState.PARKED, "NO_MATCH", 2L),
                 new InboxCount(null, MessageState.WAITING, null, 1L));
         assertThat(service().count(all)).isEqualTo(counts);
-        assertThat(service().select(all, true))
-                .isEqualTo(new InboxSelection(List.of(waiting, second, first), counts, true, null));
+        List<Long> ids = List.of(waiting, second, first);
+        List<String> versions = ids.stream()
+                .map(id -> service().get(id).orElseThrow().version())
+                .toList();
+        assertThat(service().select(all, true)).isEqualTo(new InboxSelection(ids, versions, counts, true, null));
+        assertThat(service().selectWithCopies(all, 0, Long.MAX_VALUE).versions())
+                .isEqualTo(Lists.reverse(versions));
         InboxFilter aged = filter(channel, "", "e", null, Duration.ofDays(1), null);
         assertThat(service().count(aged)).containsExactly(counts.get(0));
         assertThat(service().select(aged, false).ids()).containsExactly(first, second);

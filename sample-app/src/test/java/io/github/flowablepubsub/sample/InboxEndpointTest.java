@@ -455,7 +455,16 @@ class InboxEndpointTest {
             assertThat(refused).allSatisfy(path -> assertRefused(http(app, path, null), "There is no parameter"));
             assertRefused(
                     http(app, "/jobs/selected/retry", "{\"ids\": \"1\", \"instance\": \"2\"}"),
-                    "There is no parameter instance, allowed: why, actor, ids, operation, within");
+                    "There is no parameter instance, allowed: why, actor, ids, operation, operationKey, within");
+            String retry = "{\"channel\": \"*\", %s}";
+            assertRefused(
+                    http(app, "/retry", retry.formatted("\"ids\": \"1,2\", \"versions\": \"a\"")),
+                    "versions must have one version for each of the 2 ids");
+            assertRefused(http(app, "/retry", retry.formatted("\"versions\": \"a\"")), "this one has none");
+            assertRefused(http(app, "/retry", retry.formatted("\"operationKey\": \"a\"")), "this one has none");
+            assertRefused(
+                    http(app, "/retry", retry.formatted("\"ids\": \"1\", \"operationKey\": \"a b\"")),
+                    "operationKey must be 1 to 64");
             assertRefused(http(app, "/" + row + "/retry", "{\"receiver\": \"2\"}"), "There is no parameter receiver");
             for (String route : List.of("/orders/search?q=0&", "/messages/counts?", "/sends/unsent?")) {
                 assertRefused(http(app, route + "before=9", null), "There is no parameter before");
@@ -821,6 +830,7 @@ class InboxEndpointTest {
             });
             String row = service.failedMessages().groups().get(0).ids().get(0).toString();
             String jobGroup = service.failedJobs(1).groups().get(0).id();
+            String textId = service.failedMessages().groups().get(0).textId();
 
             assertThat(List.of("/" + row, "/jobs/group?q=" + jobGroup))
                     .allSatisfy(path -> assertThat(ok(app, path, null)).contains("IllegalStateException"));
@@ -829,6 +839,14 @@ class InboxEndpointTest {
                             .distinct())
                     .filteredOn(path -> http(app, path, null).body().contains(SECRET))
                     .isEmpty();
+
+            // A reader who guesses the text can't compute these ids, because they depend on the database's secret.
+            assertThat(ok(app, "/messages/failed", null)).contains(textId);
+            assertThat(app.getBean(JdbcTemplate.class)
+                            .update("update ACT_GE_PROPERTY set VALUE_ = 'other' where NAME_ = 'pubsub.cause.secret'"))
+                    .isOne();
+            assertThat(ok(app, "/messages/failed", null)).contains("textId").doesNotContain(textId);
+            assertThat(ok(app, "/jobs/failed", null)).contains("texts").doesNotContain(jobGroup);
         }
     }
 

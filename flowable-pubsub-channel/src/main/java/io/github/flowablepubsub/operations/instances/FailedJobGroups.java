@@ -5,6 +5,7 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.model.definitions.Definitions;
+import io.github.flowablepubsub.operations.CauseTexts;
 import io.github.flowablepubsub.operations.FailedJob;
 import io.github.flowablepubsub.operations.FailedJobs;
 import io.github.flowablepubsub.operations.ModelVersion;
@@ -35,8 +36,8 @@ public final class FailedJobGroups {
     private final Map<String, JobPlace> places;
 
     /**
-     * The values by which failed jobs are grouped: the process or case definition, the activity and the exception
-     * class.
+     * The values by which failed jobs are grouped before their texts are compared: the process or case definition, the
+     * activity and the exception class.
      */
     private record Kind(
             boolean isCase, String key, String tenant, @Nullable String activity, @Nullable String exception) {
@@ -48,7 +49,18 @@ public final class FailedJobGroups {
         }
     }
 
+    private record Group(Kind kind, CauseTexts.Part<Member> part) {
+
+        String id() {
+            return kind.id() + "-" + part.id();
+        }
+    }
+
     private record Member(PlacedJob row, JobPlace place, DefinitionRow definition, RootCause cause) {
+
+        String text() {
+            return Objects.requireNonNullElse(cause.message(), "");
+        }
 
         FailedJob.State state() {
             return row.suspended() ? FailedJob.State.SUSPENDED : FailedJob.State.valueOf(row.state());
@@ -71,25 +83,25 @@ public final class FailedJobGroups {
     }
 
     public FailedJobs largest(RootCauseCache causes, int limit) {
-        Map<Kind, List<Member>> groups = groups(causes);
+        List<Group> groups = groups(causes);
         Map<String, ModelVersion> versions =
                 ModelVersions.byDefinition(session.instances(), places.values(), JobPlace::definition);
         return new FailedJobs(
                 counts(),
-                groups.entrySet().stream()
+                groups.stream()
                         .sorted(Comparator.comparingInt(
-                                group -> -group.getValue().size()))
+                                group -> -group.part().members().size()))
                         .limit(limit)
-                        .map(group -> describe(group.getKey(), group.getValue(), versions))
+                        .map(group -> describe(group, versions))
                         .toList(),
                 groups.size(),
                 counts().total() <= FailedJobs.MAX_GROUPED);
     }
 
     public FailedJobs.Members members(RootCauseCache causes, String group, int limit) {
-        List<Member> all = groups(causes).entrySet().stream()
-                .filter(each -> each.getKey().id().equals(group))
-                .flatMap(each -> each.getValue().stream())
+        List<Member> all = groups(causes).stream()
+                .filter(each -> each.id().equals(group))
+                .flatMap(each -> each.part().members().stream())
                 .toList();
         List<Member> listed = all.subList(0, Math.min(limit, all.size()));
         Map<String, String> keys = new InstanceKeys(session.instances(), channels)
@@ -107,8 +119,8 @@ public final class FailedJobGroups {
                                 .definition()));
     }
 
-    private Map<Kind, List<Member>> groups(RootCauseCache cache) {
-        Map<Kind, List<Member>> groups = new LinkedHashMap<>();
+    private List<Group> groups(RootCauseCache cache) {
+        Map<Kind, List<Member>> kinds = new LinkedHashMap<>();
         ProgressMapper mapper = session.progress();
         List<PlacedJob> jobs = places.isEmpty()
                 ? List.of()
@@ -125,22 +137,29 @@ public final class FailedJobGroups {
             }
             Kind kind = new Kind(
                     definition.isCase(), definition.key(), definition.tenant(), place.activity(), cause.exception());
-            groups.computeIfAbsent(kind, unused -> new ArrayList<>()).add(new Member(job, place, definition, cause));
+            kinds.computeIfAbsent(kind, unused -> new ArrayList<>()).add(new Member(job, place, definition, cause));
         }
-        return groups;
+        CauseTexts texts = new CauseTexts(() -> session.operators().causeSecret());
+        return kinds.entrySet().stream()
+                .flatMap(kind ->
+                        texts.split(kind.getValue(), Member::text).stream().map(part -> new Group(kind.getKey(), part)))
+                .toList();
     }
 
-    private FailedJobs.Group describe(Kind kind, List<Member> members, Map<String, ModelVersion> versions) {
+    private FailedJobs.Group describe(Group group, Map<String, ModelVersion> versions) {
+        List<Member> members = group.part().members();
         Member first = members.get(0);
         long deadLettered = members.stream()
                 .filter(member -> FailedJob.State.valueOf(member.row().state()) == FailedJob.State.DEAD_LETTERED)
                 .count();
         return new FailedJobs.Group(
-                kind.id(),
+                group.id(),
                 first.definition().name(),
-                kind.tenant(),
+                group.kind().tenant(),
                 describe(first),
                 new FailedJobs.Counts(members.size() - deadLettered, deadLettered),
+                group.part().texts(),
+                group.part().mixed(),
                 members.stream()
                         .map(member -> member.row().created())
                         .filter(Objects::nonNull)

@@ -1,3 +1,5 @@
+delete from ACT_GE_PROPERTY where NAME_ = 'pubsub.cause.secret';
+insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.cause.secret', sha2(concat(uuid(), rand()), 256), 1);
 delete from ACT_GE_PROPERTY where NAME_ = 'pubsub.schema.revision';
 insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.revision', '4', 1);
 insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.schema.version', '4', 1)
@@ -40,11 +42,13 @@ create table if not exists FLW_PUBSUB_AUDIT (
     MESSAGE_ID_ varchar(255),
     CORRELATION_KEY_ varchar(255),
     INSTANCE_ID_ varchar(255),
+    OPERATION_KEY_ varchar(64),
     index FLW_PUBSUB_AUDIT_AT (AT_),
     index FLW_PUBSUB_AUDIT_ROW (INBOX_ID_),
     index FLW_PUBSUB_AUDIT_MESSAGE (MESSAGE_ID_),
     index FLW_PUBSUB_AUDIT_KEY (CORRELATION_KEY_),
-    index FLW_PUBSUB_AUDIT_INSTANCE (INSTANCE_ID_)
+    index FLW_PUBSUB_AUDIT_INSTANCE (INSTANCE_ID_),
+    index FLW_PUBSUB_AUDIT_OPERATION (OPERATION_KEY_)
 ) engine=InnoDB default charset=utf8mb4 collate=utf8mb4_bin;
 
 create table if not exists FLW_PUBSUB_OUTBOX (

@@ -8,4 +8,4 @@ drop table FLW_PUBSUB_DEDUP;
 drop table FLW_PUBSUB_LANE;
 drop table FLW_PUBSUB_INBOX;
 delete from ACT_GE_PROPERTY where NAME_ = 'pubsub.schema.version';
-delete from ACT_GE_PROPERTY where NAME_ in ('pubsub.schema.revision', 'pubsub.timers.process', 'pubsub.timers.case');
+delete from ACT_GE_PROPERTY where NAME_ in ('pubsub.schema.revision', 'pubsub.timers.process', 'pubsub.timers.case', 'pubsub.cause.secret');

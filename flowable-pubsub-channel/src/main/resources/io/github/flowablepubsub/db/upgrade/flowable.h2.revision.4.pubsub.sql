@@ -59,4 +59,9 @@ create index if not exists FLW_PUBSUB_INBOX_YIELDS on FLW_PUBSUB_INBOX (YIELDS_T
 create index if not exists FLW_PUBSUB_INBOX_RESEND on FLW_PUBSUB_INBOX (RESEND_HASH_, PUBLISHED_AT_);
 create index if not exists FLW_PUBSUB_INBOX_ENTERED on FLW_PUBSUB_INBOX (ENTERED_KEY_);
 
+alter table FLW_PUBSUB_AUDIT add column if not exists OPERATION_KEY_ varchar_casesensitive(64);
+create index if not exists FLW_PUBSUB_AUDIT_OPERATION on FLW_PUBSUB_AUDIT (OPERATION_KEY_);
+
+delete from ACT_GE_PROPERTY where NAME_ = 'pubsub.cause.secret';
+insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.cause.secret', random_uuid(), 1);
 update ACT_GE_PROPERTY set VALUE_ = '4' where NAME_ = 'pubsub.schema.revision';

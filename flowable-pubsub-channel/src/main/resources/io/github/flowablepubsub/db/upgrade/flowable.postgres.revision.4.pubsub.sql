@@ -62,4 +62,9 @@ create index if not exists FLW_PUBSUB_INBOX_YIELDS on FLW_PUBSUB_INBOX (YIELDS_T
 create index if not exists FLW_PUBSUB_INBOX_RESEND on FLW_PUBSUB_INBOX (RESEND_HASH_, PUBLISHED_AT_) where RESEND_HASH_ is not null;
 create index if not exists FLW_PUBSUB_INBOX_ENTERED on FLW_PUBSUB_INBOX (ENTERED_KEY_) where ENTERED_KEY_ is not null;
 
+alter table FLW_PUBSUB_AUDIT add column if not exists OPERATION_KEY_ varchar(64);
+create index if not exists FLW_PUBSUB_AUDIT_OPERATION on FLW_PUBSUB_AUDIT (OPERATION_KEY_) where OPERATION_KEY_ is not null;
+
+delete from ACT_GE_PROPERTY where NAME_ = 'pubsub.cause.secret';
+insert into ACT_GE_PROPERTY (NAME_, VALUE_, REV_) values ('pubsub.cause.secret', cast(gen_random_uuid() as varchar), 1);
 update ACT_GE_PROPERTY set VALUE_ = '4' where NAME_ = 'pubsub.schema.revision';

@@ -489,7 +489,7 @@ abstract class TimelineContract {
         lab.node.deployProcess(Models.chain("unrelated", charge));
         lab.node.deployProcess(Models.chain("part", charge));
         lab.node.deployProcess(Models.chain("whole", call("part", "part"), Models.catchEvent("wait")));
-        Map.of("j-1", "ann", "j-2", "bob", "j-3", "cem", "j-5", "dia", "j-6", "eva")
+        Map.of("j-1", "C17", "j-2", "C4", "j-3", "C290", "j-5", "C5", "j-6", "C6")
                 .forEach((order, name) -> declined.put(order, new IllegalArgumentException("No card for " + name)));
         declined.put("j-4", new UnsupportedOperationException("The bank is closed"));
         List<String> orders = Stream.of("j-1", "j-2", "j-3", "j-4")
@@ -634,11 +634,11 @@ abstract class TimelineContract {
     }
 
     @Test
-    void failedMessagesAreGroupedByActivityAndExceptionType() {
+    void failedMessagesAreGroupedByActivityAndCause() {
         lab.node.deployProcess(Models.chain("paid", Models.catchEvent("wait"), Models.service("book", "billing")));
         Map<String, RuntimeException> causes = Map.of(
-                "fm-1", new IllegalArgumentException("No card for ann; ask her"),
-                "fm-2", new IllegalArgumentException("No card for bob"),
+                "fm-1", new IllegalArgumentException("No card for C17; ask her"),
+                "fm-2", new IllegalArgumentException("No card for C4; ask her"),
                 "fm-3", new UnsupportedOperationException("The bank is closed"));
         declined.putAll(causes);
         for (String order : causes.keySet()) {
@@ -655,7 +655,7 @@ abstract class TimelineContract {
         assertThat(inbox.failedMessages().groups().get(0).examples())
                 .map(message -> FailureText.parse(ErrorText.parse(message.reason(), message.error())))
                 .extracting(FailureText::message)
-                .containsExactlyInAnyOrder("No card for ann; ask her", "No card for bob");
+                .containsExactlyInAnyOrder("No card for C17; ask her", "No card for C4; ask her");
         declined.keySet().removeAll(causes.keySet());
     }
 

@@ -33,7 +33,7 @@ class SchemaRevisionTest {
     private static final String REVISION = "NAME_ = 'pubsub.schema.revision'";
     private static final String ADDITIVE =
             "create (table|index) .*|alter table \\w+ add column (.* default .*|(?!.*not null).*)"
-                    + "|(insert into|update|delete from) ACT_GE_PROPERTY .*'pubsub.schema.revision'.*";
+                    + "|(insert into|update|delete from) ACT_GE_PROPERTY .*'pubsub.(schema.revision|cause.secret)'.*";
 
     private static final PubSubServer server = PubSubServer.start();
 
