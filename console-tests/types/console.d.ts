@@ -91,6 +91,7 @@ type Message = ChannelKey & {
   activity?: string;
   entered: boolean;
   retryableFiltered: boolean;
+  version: string;
   publishedAt: string;
   receivedAt: string;
   nextAttempt?: string;
@@ -98,20 +99,32 @@ type Message = ChannelKey & {
   alarmedAt?: string;
   failedSince?: string;
 };
-type MessageFailure = ChannelKey & {
-  state: string;
-  reason: string;
-  activity?: string;
-  exception?: string;
-  since: string;
-  ids: number[];
-  examples: Message[];
-};
+/** The number of error texts in a group. Unless it is mixed, they differ only in ids and numbers. */
+type Texts = { texts: number; mixed: boolean };
+type MessageFailure = ChannelKey &
+  Texts & {
+    textId: string;
+    state: string;
+    reason: string;
+    activity?: string;
+    exception?: string;
+    since: string;
+    ids: number[];
+    versions: string[];
+    examples: Message[];
+  };
 type MessageFailures = { groups: MessageFailure[]; complete: boolean };
 type MessagePage = { messages: Message[]; next?: number };
 type ListPage = MessagePage & { counted?: { total: number; capped: boolean } };
 type Count = { event?: string; state: string; reason?: string; messages: number };
-type InboxSelection = { ids: number[]; counts: Count[]; complete: boolean };
+type InboxSelection = {
+  ids: number[];
+  versions: string[];
+  counts: Count[];
+  complete: boolean;
+  /** The console adds the groups from which it has taken the messages. */
+  groups?: MessageFailure[];
+};
 type Copies = {
   leftOut: number[];
   conflicts: number[];
@@ -202,6 +215,7 @@ type Problem = {
   id?: string;
   what: Content;
   cause?: Content;
+  texts?: Texts;
   where: [Content, Content?];
   since?: string;
   action?: Content;
@@ -343,7 +357,7 @@ type FailedJob = {
   item?: LoopItem;
 };
 type JobCounts = { failing: number; deadLettered: number };
-type JobGroup = {
+type JobGroup = Texts & {
   id: string;
   process: string;
   tenant: string;

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -64,6 +65,9 @@ abstract class OutageFixture extends ConsoleFixture {
              "channelEventKeyDetection": {"fixedValue": "%1$s"}}
             """;
 
+    /** The error text of a booking, by the first letter of its id. It may quote the id as {@code %s}. */
+    final Map<String, String> errorTexts = new ConcurrentHashMap<>();
+
     JdbcTemplate sql;
 
     private FaultyNetwork proxy;
@@ -78,7 +82,12 @@ abstract class OutageFixture extends ConsoleFixture {
         data = Files.createTempDirectory("console-postgres");
         startDatabase();
         JavaDelegate book = execution -> {
-            boolean rounding = execution.getVariable("id", String.class).startsWith("R");
+            String id = execution.getVariable("id", String.class);
+            String text = errorTexts.get(id.substring(0, 1));
+            if (text != null) {
+                throw new FlowableUnrecoverableJobException(text.formatted(id));
+            }
+            boolean rounding = id.startsWith("R");
             throw new FlowableUnrecoverableJobException(
                     "Not booked", rounding ? new ArithmeticException("Rounding") : new IllegalStateException("Closed"));
         };
@@ -106,6 +115,7 @@ abstract class OutageFixture extends ConsoleFixture {
     @BeforeEach
     final void reset() throws IOException {
         onPost(post -> FaultyNetwork.Fault.NONE);
+        errorTexts.clear();
         browser.open("about:blank");
         startDatabase();
         awaitDatabase();

@@ -42,6 +42,25 @@ class RefreshPageTest extends OutageFixture {
     }
 
     @Test
+    void anUnfoldedRowThatHangsDoesNotHideTheOutage() throws IOException {
+        publishUnreadable(2);
+        show("/overview", "Unreadable");
+        connectionTimeout(120_000);
+        stopDatabase();
+        evictConnections();
+
+        browser.click(By.cssSelector(".unfold"));
+        returnToTheTab();
+
+        assertThat(browser.textWith(OUTAGE + "|shows the state of")).contains(OUTAGE);
+        assertThat(texts(".counts b")).containsOnly("?");
+
+        startDatabase();
+
+        soon().until(() -> texts(".members:not([hidden]) li").size() == 2);
+    }
+
+    @Test
     void aButtonWithTheFocusDoesNotStopTheRefresh_andKeepsTheFocus() throws IOException {
         browser.enter("Pause paid");
         browser.type(By.name("why"), Keys.ESCAPE.toString());

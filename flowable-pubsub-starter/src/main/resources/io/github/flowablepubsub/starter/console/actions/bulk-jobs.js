@@ -6,6 +6,7 @@ import { errorText } from "../components/loading.js";
 import { query } from "../text/links.js";
 import { stepOf } from "../text/names.js";
 import { count } from "../text/phrases.js";
+import { showTexts } from "./bulk-causes.js";
 import { confirmBulk, runInSteps } from "./bulk-progress.js";
 import { mainButton, report } from "./dialog.js";
 
@@ -13,7 +14,8 @@ import { mainButton, report } from "./dialog.js";
  * Retries the jobs that are in a group now. Those that fail later are left alone.
  * @param {JobGroup} group
  */
-export async function retryJobGroup({ id, process, example }) {
+export async function retryJobGroup(group) {
+  const { id, process, example } = group;
   try {
     /** @type {JobMembers} */
     const { retryable } = await get("/jobs/group" + query({ q: id, limit: 1 }));
@@ -22,7 +24,11 @@ export async function retryJobGroup({ id, process, example }) {
       return;
     }
     const label = `Retry ${count(retryable.length, "job")} at ${stepOf(example)} in ${process}`;
-    const content = [showJobCause(example), el("p", {}, "Each runs again, and repeats its calls to other systems.")];
+    const content = [
+      showJobCause(example),
+      showTexts(group),
+      el("p", {}, "Each runs again, and repeats its calls to other systems."),
+    ];
     const given = await confirmBulk({
       title: label + "?",
       content,

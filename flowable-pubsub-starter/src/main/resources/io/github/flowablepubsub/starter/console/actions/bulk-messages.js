@@ -1,4 +1,4 @@
-/** Bulk retry and discard. They change only the messages that their confirmation has described. */
+/** Bulk retry and discard. They change only the messages that are still as their confirmation has described them. */
 import { keyText } from "../api/key-texts.js";
 import { loadIdsOfCause } from "../api/queries.js";
 import { get } from "../api/requests.js";
@@ -12,6 +12,7 @@ import { isFailing } from "../diagnosis/messages.js";
 import { causeLabel, reasonLabel, stateLabel } from "../text/labels.js";
 import { query } from "../text/links.js";
 import { count } from "../text/phrases.js";
+import { loadCauses } from "./bulk-causes.js";
 import { askForCopies, loadCopies, withoutCopies } from "./bulk-copies.js";
 import { confirmBulk, runInSteps } from "./bulk-progress.js";
 import { mainButton, report } from "./dialog.js";
@@ -42,13 +43,11 @@ export function changeMatching(action, filter) {
  * @param {Filter} filter
  * @returns {Promise<InboxSelection>}
  */
-async function loadSelection(action, filter) {
+function loadSelection(action, filter) {
   const newest = action === "discard";
-  if (!filter.cause) {
-    return get("/messages/selection" + query({ ...filter, newest, copies: !newest }));
-  }
-  const selection = await loadIdsOfCause(filter);
-  return newest ? { ...selection, ids: selection.ids.toReversed() } : selection;
+  return filter.cause
+    ? loadIdsOfCause(filter)
+    : get("/messages/selection" + query({ ...filter, newest, copies: !newest }));
 }
 
 /**
@@ -57,11 +56,12 @@ async function loadSelection(action, filter) {
  * @param {Message[]} messages
  */
 export function changeSelected(action, filter, messages) {
-  const ids = messages.map(({ id }) => id).toSorted((a, b) => (action === "discard" ? b - a : a - b));
+  const ids = messages.map(({ id }) => id);
+  const versions = messages.map(({ version }) => version);
   const kinds = Map.groupBy(messages, ({ event, state, reason }) => JSON.stringify([event, state, reason]));
   const counts = [...kinds.values()].map((same) => ({ ...same[0], messages: same.length }));
   const what = count(ids.length, "selected message");
-  return reportingErrors(() => confirmAndRun(action, filter, { ids, counts, complete: true }, what));
+  return reportingErrors(() => confirmAndRun(action, filter, { ids, versions, counts, complete: true }, what));
 }
 
 /**
@@ -69,9 +69,10 @@ export function changeSelected(action, filter, messages) {
  * @param {keyof typeof BULK} action
  * @param {MessageFailure} group
  */
-export function changeGroup(action, { channel, channelTenant = "", state, reason, activity, ids }) {
+export function changeGroup(action, group) {
+  const { channel, channelTenant = "", state, reason, activity, ids, versions } = group;
   const filter = { channel, channelTenant, state, reason };
-  const selection = { ids: action === "discard" ? ids.toReversed() : ids, counts: [], complete: true };
+  const selection = { ids, versions, groups: [group], counts: [], complete: true };
   const what = describe(ids.length, filter) + (activity ? `, at ${activity}` : "");
   return reportingErrors(() => confirmAndRun(action, filter, selection, what));
 }
@@ -116,7 +117,9 @@ async function confirmAndRun(action, shownFilter, selection, what) {
   // The ids already stand for the cause.
   /** @type {Filter} */
   const filter = { ...shownFilter, cause: undefined };
-  const { ids, counts, complete } = selection;
+  const { counts, complete } = selection;
+  const ids = selection.ids.toSorted((a, b) => (action === "discard" ? b - a : a - b));
+  const { causes, versions } = await loadCauses(selection);
   const [name, effect, done] = BULK[action];
   // The groups of a cause are not counted by event.
   const noEvent = shownFilter.cause ? "any event" : "unknown event";
@@ -132,6 +135,7 @@ async function confirmAndRun(action, shownFilter, selection, what) {
   const warnings = bulkWarnings(action, kinds, copies).map((warning) => el("li", {}, warning));
   const content = [
     rows.length > 0 && table("Affected messages", ["Count", "Event", "State"], rows),
+    causes,
     copies && askForCopies(copies, ids.length, { title, button, what }),
     el(
       "p",
@@ -151,12 +155,11 @@ async function confirmAndRun(action, shownFilter, selection, what) {
   if (!answer) {
     return;
   }
-  // A message is skipped if it has meanwhile moved to a state that the operator was not shown.
-  const state = [...new Set(counts.map((each) => each.state))].join() || filter.state;
   await runInSteps(
     "/" + action,
     chosen,
-    { why: answer.why, actor: answer.actor, ...filter, channel: filter.channel ?? "*", state },
+    { why: answer.why, actor: answer.actor, ...filter, channel: filter.channel ?? "*" },
     { label: `${name} ${what}`, thing: "message", done, note },
+    versions,
   );
 }

@@ -39,13 +39,19 @@ export async function loadIdsOfCause({ cause, ...criteria }) {
     get("/messages/selection" + query(criteria)),
   ]);
   const matching = new Set(selection.ids);
-  const groups = failures.groups
-    .filter((group) => causeOf(group) === cause)
+  const ofCause = failures.groups.filter((group) =>
+    [causeOf(group), causeOf({ ...group, textId: undefined })].includes(cause ?? ""),
+  );
+  const versions = new Map(ofCause.flatMap((group) => group.ids.map((id, index) => [id, group.versions[index]])));
+  const groups = ofCause
     .map(({ state, reason, ids }) => ({ state, reason, ids: ids.filter((id) => matching.has(id)) }))
     .filter(({ ids }) => ids.length > 0);
   const kinds = [...Map.groupBy(groups, ({ state, reason }) => state + reason).values()];
+  const chosen = groups.flatMap(({ ids }) => ids).toSorted((a, b) => a - b);
   return {
-    ids: groups.flatMap(({ ids }) => ids).toSorted((a, b) => a - b),
+    ids: chosen,
+    versions: chosen.map((id) => versions.get(id) ?? ""),
+    groups: ofCause,
     counts: kinds.map((same) => ({
       state: same[0].state,
       reason: same[0].reason,

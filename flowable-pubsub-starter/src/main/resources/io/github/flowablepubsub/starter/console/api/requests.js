@@ -47,8 +47,9 @@ export class FailedRequest extends Error {
   }
 }
 
-export async function loadSession() {
-  const loaded = await get("/session");
+/** @param {AbortSignal} [signal] */
+export async function loadSession(signal) {
+  const loaded = await get("/session", signal);
   if (typeof loaded.mayWrite !== "boolean") {
     throw new ChangedResponse(
       "The console can't read the response of /session. The application probably wraps all responses with a " +
@@ -58,12 +59,15 @@ export async function loadSession() {
   Object.assign(session, loaded);
 }
 
-/** @param {string} path */
-export async function get(path) {
+/**
+ * @param {string} path
+ * @param {AbortSignal} [signal] gives up waiting for the response
+ */
+export async function get(path, signal) {
   // A browser sends a Basic password without a challenge only to the console's folder, which excludes the
   // endpoint's root.
   const route = path.startsWith("?") ? "/messages/list" + path : path;
-  return read(await request(route, { headers: HEADERS }));
+  return read(await request(route, { headers: HEADERS, signal }));
 }
 
 /**
@@ -81,12 +85,13 @@ export async function post(path, body) {
  * request whose connection closes without a response, so a refusal may mean that its first copy has made the change.
  * @param {string} path
  * @param {object} body
+ * @param {AbortSignal} [signal] gives up waiting for the response
  * @throws {UnknownOutcome} if the change may have been made. After any other error, it was not
  */
-export async function postChange(path, body) {
-  await loadSession();
+export async function postChange(path, body, signal) {
+  await loadSession(signal);
   try {
-    return await postInSession(path, body);
+    return await postInSession(path, body, signal);
   } catch (error) {
     // A status 5xx may follow the commit, or report a commit whose result the application does not know.
     const rejected = error instanceof FailedRequest && error.status >= 400 && error.status < 500;
@@ -99,14 +104,16 @@ export async function postChange(path, body) {
 /**
  * @param {string} path
  * @param {object} body
+ * @param {AbortSignal} [signal]
  */
-async function postInSession(path, body) {
+async function postInSession(path, body, signal) {
   /** @param {Record<string, string>} csrf */
   const send = (csrf) =>
     request(path, {
       method: "POST",
       headers: { ...HEADERS, "Content-Type": "application/json", ...csrf },
       body: JSON.stringify(body),
+      signal,
     });
   const response = await send(session.csrf ? { [session.csrf.header]: session.csrf.token } : {});
   // An application that is set up for single-page apps expects the cookie's unmasked token.

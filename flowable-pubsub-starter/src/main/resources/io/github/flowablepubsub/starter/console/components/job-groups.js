@@ -7,7 +7,7 @@ import { el } from "./dom.js";
 import { advise, exceptionName } from "./elements.js";
 import { JOB_STATES } from "./job-cards.js";
 import { showOlderVersion } from "./model-version.js";
-import { bulkButton } from "./problem-table.js";
+import { bulkButton, distinctNames } from "./problem-table.js";
 
 const LISTED = 50;
 
@@ -18,10 +18,15 @@ const LISTED = 50;
  * @returns {Problem[]}
  */
 export function jobProblems({ groups }, button, retryGroup) {
+  const nameOf = distinctNames(
+    groups,
+    ({ example, process }) => `${stepOf(example)} in ${process}`,
+    ({ example }) => example.cause,
+  );
   return groups.map((group) => {
     const { id, process, tenant, example, counts, since, versions } = group;
     const total = counts.deadLettered + counts.failing;
-    const name = `${stepOf(example)} in ${process}`;
+    const name = nameOf(group);
     const mixed = counts.deadLettered > 0 && counts.failing > 0;
     const state = counts.deadLettered > 0 ? "Out of retries" : "Being retried";
     const states = `${count(counts.deadLettered)} out of retries, ${count(counts.failing)} being retried`;
@@ -32,6 +37,7 @@ export function jobProblems({ groups }, button, retryGroup) {
       id,
       what: `Failed job: ${mixed ? states : state}`,
       cause: causeOf(example),
+      texts: group,
       where: [stepOf(example), [tenant ? `${process} of ${tenant}` : process, showOlderVersion(...versions)]],
       since,
       details: async () => showMembers(await get("/jobs/group" + query({ q: id, limit: LISTED })), total, button),

@@ -6,8 +6,52 @@ import { prepareRedraw } from "./redraw.js";
 
 const REFRESH_MILLIS = 15_000;
 
+/** A browser sends only six requests at a time. One stays free for what needs no database, also during an outage. */
+const MAX_RUNNING = 5;
+
+/** The number of loads from the database that run. */
+let running = 0;
+
+/** @type {(() => void)[]} */
+const queued = [];
+
+/** @type {Map<string, Promise<any>>} */
+const pending = new Map();
+
 /** @type {Set<{ target: HTMLElement, done: Promise<void> }>} */
 const filling = new Set();
+
+/**
+ * Loads from the database as soon as the browser has a connection to spare.
+ * @template T
+ * @param {() => Promise<T>} load
+ */
+export async function inTurn(load) {
+  while (running >= MAX_RUNNING) {
+    await new Promise((resolve) => queued.push(() => resolve(undefined)));
+  }
+  running++;
+  try {
+    return await load();
+  } finally {
+    running--;
+    queued.shift()?.();
+  }
+}
+
+/**
+ * Loads a part in its turn, or joins its load if that has not ended. Each further request of a part that hangs would
+ * hold one more database connection.
+ * @template T
+ * @param {string} key
+ * @param {() => Promise<T>} load
+ * @returns {Promise<T>}
+ */
+export function loadPart(key, load) {
+  const loading = pending.get(key) ?? inTurn(load).finally(() => pending.delete(key));
+  pending.set(key, loading);
+  return loading;
+}
 
 /**
  * A section that is still loading.

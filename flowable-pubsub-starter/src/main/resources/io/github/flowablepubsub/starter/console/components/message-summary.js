@@ -1,4 +1,4 @@
-/** A message in a row of a table. */
+/** A message, or the cause of a group of messages, in a row of a table. */
 import { keyText } from "../api/key-texts.js";
 import { sentence } from "../text/phrases.js";
 import { el } from "./dom.js";
@@ -18,4 +18,17 @@ export function showBriefError({ cause, exception }) {
     (cause || exception) &&
     el("span", { class: "brief" }, exception && [exceptionName(exception), " "], sentence(cause ?? ""))
   );
+}
+
+/**
+ * The error text of a group's first message. If that is hidden, the message's key tells the group from others.
+ * @param {MessageFailure} group
+ */
+export function groupText({ examples: [{ id, cause, correlationKey }] }) {
+  return cause ?? `(as in message ${keyText(correlationKey ?? "row " + id)})`;
+}
+
+/** @param {MessageFailure} group */
+export function showGroupCause(group) {
+  return [group.exception && [exceptionName(group.exception), " "], sentence(groupText(group))];
 }

@@ -1,7 +1,8 @@
 /** The table of problems: how many, what, where, since when, and the action. A row unfolds into its members. */
+import { textsLabel } from "../text/labels.js";
 import { count, time } from "../text/phrases.js";
 import { el } from "./dom.js";
-import { fill } from "./loading.js";
+import { fill, loadPart } from "./loading.js";
 import { ago } from "./times.js";
 
 /**
@@ -37,6 +38,7 @@ function showProblem({
   id = name,
   what,
   cause,
+  texts,
   where: [place, within],
   since,
   action,
@@ -51,7 +53,7 @@ function showProblem({
       members.replaceChildren();
     } else {
       members.setAttribute("aria-busy", "true");
-      fill(members, details(), (content) => content);
+      fill(members, loadPart(id, details), (content) => content);
     }
   };
   const toggle = el("button", { class: "unfold", "aria-expanded": "false", click }, what);
@@ -63,12 +65,32 @@ function showProblem({
       { scope: "row" },
       href ? el("a", { href, "aria-label": `${count(number)}: ${name}` }, count(number)) : count(number),
     ),
-    el("td", {}, toggle, cause && el("p", { class: "brief quiet" }, cause)),
+    el("td", {}, toggle, texts && showTexts(texts), cause && el("p", { class: "brief quiet" }, cause)),
     el("td", {}, place, within && el("p", { class: "brief quiet" }, within)),
     el("td", {}, since && [time(since), el("p", { class: "brief quiet" }, ago(since))]),
     el("td", {}, el("div", { class: "actions" }, action)),
   );
   return el("tbody", { class: severity, "data-key": id }, row, unfolded);
+}
+
+/** @param {Texts} texts */
+function showTexts(texts) {
+  const label = textsLabel(texts);
+  return label && [" ", el("span", { class: texts.mixed ? "texts trouble" : "texts quiet" }, label)];
+}
+
+/**
+ * Adds the error text to the name of each problem that another one shares, so that their buttons can be told apart.
+ * @template G
+ * @param {G[]} groups
+ * @param {(group: G) => string} nameOf
+ * @param {(group: G) => string | undefined} textOf
+ * @returns {(group: G) => string}
+ */
+export function distinctNames(groups, nameOf, textOf) {
+  const byName = Map.groupBy(groups, nameOf);
+  return (group) =>
+    [nameOf(group), byName.get(nameOf(group))?.length !== 1 && textOf(group)].filter(Boolean).join(", ");
 }
 
 /**

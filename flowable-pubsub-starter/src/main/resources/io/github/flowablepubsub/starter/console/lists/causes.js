@@ -4,11 +4,12 @@
  */
 import { loadIdsOfCause } from "../api/queries.js";
 import { get } from "../api/requests.js";
+import { groupText } from "../components/message-summary.js";
 import { countMessages } from "../diagnosis/messages.js";
-import { causeLabel, causeOf } from "../text/labels.js";
+import { causeLabel, causeOf, isFailure, textsLabel } from "../text/labels.js";
 import { query } from "../text/links.js";
 
-const REASONS = ["PROCESS_FAILED", "INFRASTRUCTURE_FAILED"];
+const MAX_TEXT = 80;
 const READ_AT_ONCE = 250;
 
 /**
@@ -18,7 +19,7 @@ const READ_AT_ONCE = 250;
  * @returns {Promise<Choice[]>} empty if there is nothing to choose
  */
 export async function loadCauseChoice({ cause, state, reason, channel }, counts) {
-  const failed = countMessages(counts.filter((each) => REASONS.includes(each.reason ?? "")));
+  const failed = countMessages(counts.filter(isFailure));
   /** @type {Pick<MessageFailures, "groups">} */
   const { groups } = failed > 0 ? await get("/messages/failed").catch(() => ({ groups: [] })) : { groups: [] };
   const values = groups
@@ -26,7 +27,18 @@ export async function loadCauseChoice({ cause, state, reason, channel }, counts)
     .filter((group) => [undefined, group.reason].includes(reason) && [undefined, "*", group.channel].includes(channel))
     .map(causeOf)
     .toSorted();
-  return cause || values.length > 0 ? [{ name: "cause", label: "Cause", all: "All", values, text: causeLabel }] : [];
+  /** @param {string} value */
+  const text = (value) => {
+    const group = groups.find((each) => causeOf(each) === value);
+    return causeLabel(value) + (group ? `: ${shortText(group)}` : "");
+  };
+  return cause || values.length > 0 ? [{ name: "cause", label: "Cause", all: "All", values, text }] : [];
+}
+
+/** @param {MessageFailure} group */
+function shortText(group) {
+  const characters = [...(group.mixed ? textsLabel(group) : groupText(group))];
+  return characters.slice(0, MAX_TEXT).join("") + (characters.length > MAX_TEXT ? "…" : "");
 }
 
 /**

@@ -16,7 +16,8 @@ import { loadCauseChoice, loadPageOfCause } from "./causes.js";
 const PATH = "/messages";
 const PAGE = 50;
 const UNFINISHED = ["PARKED", "WAITING", "OPEN"];
-const STATES = [...UNFINISHED, "DONE", "DISCARDED"];
+const FINISHED = ["DONE", "DISCARDED"];
+const STATES = [...UNFINISHED, ...FINISHED];
 const CRITERIA = [
   "state",
   "reason",
@@ -36,7 +37,12 @@ const COLUMNS = ["Key", "State", "Error", "Event", "Channel", "Received"];
  * @param {Filter} parameters
  */
 export default function messagesView(view, parameters) {
-  const filter = filterOf(parameters);
+  const shownFilter = filterOf(parameters);
+  // Finished messages are not grouped by cause.
+  const ignoresCause = Boolean(
+    shownFilter.cause && shownFilter.state?.split(",").every((each) => FINISHED.includes(each)),
+  );
+  const filter = ignoresCause ? { ...shownFilter, cause: undefined } : shownFilter;
   const filtered = filter.reason === "FILTERED";
   // A key's messages are listed in every state.
   const state = filter.state ?? (filter.correlationKey && !filter.cause ? STATES.join() : undefined);
@@ -53,14 +59,14 @@ export default function messagesView(view, parameters) {
       loadCounts(filter, states),
       get("/channels"),
     ]);
-    return { page, counted, channels, causes: await loadCauseChoice(filter, counted.counts) };
+    return { page, counted, channels, causes: await loadCauseChoice(shownFilter, counted.counts) };
   };
   return fillAndRefresh(view, load, ({ page, counted, channels, causes }) => {
     const { messages, next } = page;
     const { total, capped } = page.counted ?? countMatching(counted, filter);
     return [
       el("h2", {}, onlyUnfinished ? (capped ? "At least " : "") + count(total, "message") : "Messages"),
-      showFilter(PATH, filter, choices(filter, [...counted.counts, ...messages], channels, causes), {
+      showFilter(PATH, shownFilter, choices(filter, [...counted.counts, ...messages], channels, causes), {
         channelTenant: "Channel tenant",
         correlationKey: "Key",
         withoutKey: "Without a key",
@@ -77,12 +83,18 @@ export default function messagesView(view, parameters) {
             "Choose filtered messages to retry",
           ),
         ),
+      ignoresCause &&
+        el(
+          "p",
+          { class: "notice" },
+          "The filter by cause does not apply to finished messages, so these have any cause.",
+        ),
       filter.cause &&
         capped &&
         el("p", { class: "pages quiet" }, "Only the oldest 5,000 failed messages are grouped by cause."),
       page.hidesNewer && el("p", { class: "pages quiet" }, "Newer messages are listed once nothing is selected."),
       messages.length === 0 ? el("p", {}, "No message matches.") : showMessages(messages, filter, total, selection),
-      showPages(PATH, filter, { after: parameters.after, next }, ["Newest", "Older"]),
+      showPages(PATH, shownFilter, { after: page.after, next }, ["Newest", "Older"]),
     ];
   });
 }
@@ -104,14 +116,19 @@ function filterOf(parameters) {
 
 /**
  * Loads a page. If new messages would push a selected one off it, the page begins with the newest selected message.
+ * If a later page has become empty, the first takes its place.
  * @param {Filter} filter
  * @param {string | undefined} after
  * @param {Set<number>} selection
+ * @returns {Promise<ListPage & { after?: string, hidesNewer: boolean }>}
  */
 async function loadPageWithSelection(filter, after, selection) {
   const page = await loadPage(filter, after);
+  if (after && page.messages.length === 0) {
+    return loadPageWithSelection(filter, undefined, selection);
+  }
   const hidesNewer = Math.min(...selection) < (page.next ?? 0);
-  return { ...(hidesNewer ? await loadPage(filter, String(Math.max(...selection) + 1)) : page), hidesNewer };
+  return { ...(hidesNewer ? await loadPage(filter, String(Math.max(...selection) + 1)) : page), after, hidesNewer };
 }
 
 /**
@@ -119,10 +136,7 @@ async function loadPageWithSelection(filter, after, selection) {
  * @param {string | undefined} after
  * @returns {Promise<ListPage>}
  */
-async function loadPage(filter, after) {
-  if (filter.cause && filter.state?.split(",").every((state) => ["DONE", "DISCARDED"].includes(state))) {
-    return { messages: [] };
-  }
+function loadPage(filter, after) {
   return filter.cause
     ? loadPageOfCause(filter, Number(after ?? Infinity), PAGE)
     : get(query({ ...filter, after, newest: true, limit: PAGE }));

@@ -2,15 +2,15 @@
 import { changeGroup, changeMatching } from "../actions/bulk-messages.js";
 import { get, session } from "../api/requests.js";
 import { el } from "../components/dom.js";
-import { advise, badge, code, exceptionName } from "../components/elements.js";
-import { messageLink, showBriefError } from "../components/message-summary.js";
-import { bulkButton } from "../components/problem-table.js";
+import { advise, badge, code } from "../components/elements.js";
+import { groupText, messageLink, showBriefError, showGroupCause } from "../components/message-summary.js";
+import { bulkButton, distinctNames } from "../components/problem-table.js";
 import { advisedAction } from "../diagnosis/advice.js";
 import { countMessages, isConflict, isFailing } from "../diagnosis/messages.js";
 import { causeOf, reasonLabel, stateLabel } from "../text/labels.js";
 import { address, query } from "../text/links.js";
 import { channelName } from "../text/names.js";
-import { count, sentence } from "../text/phrases.js";
+import { count } from "../text/phrases.js";
 
 const UNFOLDED = 10;
 
@@ -39,8 +39,13 @@ export function messageProblems(groups, failures) {
         (group.state === "WAITING" && BLOCKED.includes(group.reason ?? ""))),
   );
   const alarmed = groups.filter((group) => group.state === "WAITING" && group.alarmed > 0 && !others.includes(group));
+  const nameOf = distinctNames(
+    failed,
+    (group) => [common(group).name, group.activity, group.exception].filter(Boolean).join(", "),
+    groupText,
+  );
   return [
-    ...failed.map((group) => failureProblem(group)),
+    ...failed.map((group) => failureProblem(group, nameOf(group))),
     ...others.map((group) => groupProblem(group, groups)),
     ...alarmed.map((group) => alarmedProblem(group, groups)),
   ];
@@ -150,19 +155,21 @@ function alarmedProblem(group, groups) {
 
 /**
  * @param {MessageFailure} group
+ * @param {string} name
  * @returns {Problem}
  */
-function failureProblem(group) {
-  const { activity, exception, ids, examples } = group;
+function failureProblem(group, name) {
+  const { activity, ids, examples } = group;
   const problem = common(group);
-  const name = [problem.name, activity, exception].filter(Boolean).join(", ");
   const href = address("/messages", { ...problem.filter, cause: causeOf(group) });
   return {
     ...problem,
     name,
+    id: `${problem.name}, ${causeOf(group)}`,
     href,
     count: ids.length,
-    cause: [exception && [exceptionName(exception), " "], sentence(examples[0].cause ?? "")],
+    cause: showGroupCause(group),
+    texts: group,
     where: activity ? [code(activity), channelName(group)] : [channelName(group)],
     since: group.since,
     details: async () => showGroupMembers(examples, ids.length),

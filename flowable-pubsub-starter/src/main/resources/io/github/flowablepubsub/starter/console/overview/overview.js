@@ -5,7 +5,7 @@ import { get } from "../api/requests.js";
 import { byId, el } from "../components/dom.js";
 import { countUnsent } from "../components/job-cards.js";
 import { jobProblems, showJobLimits } from "../components/job-groups.js";
-import { fill, refresh, section } from "../components/loading.js";
+import { fill, loadPart, repeat, section } from "../components/loading.js";
 import { showNotices } from "../components/notices.js";
 import { showProblems } from "../components/problem-table.js";
 import { prepareRedraw } from "../components/redraw.js";
@@ -35,7 +35,16 @@ export default function overviewView(view) {
     }
     return showOverview(state, chart);
   };
-  const loadChart = async () => chart.isConnected && fill(chart, get("/day"), showDay);
+  // Nothing waits for the chart or an unfolded row, because one that hangs would keep the old counts on the page.
+  const loadChart = () => {
+    if (chart.isConnected) {
+      fill(
+        chart,
+        loadPart("/day", () => get("/day")),
+        showDay,
+      );
+    }
+  };
   /** @param {() => State} state */
   const drawLate = async (state) => {
     const hadChart = chart.isConnected;
@@ -44,7 +53,7 @@ export default function overviewView(view) {
   };
   const loadParts = partsLoader((state) => view.isConnected && drawLate(state));
   const load = () => fill(view, loadParts(), draw).then(loadChart);
-  refresh(view, load);
+  repeat(view, load);
   return load();
 }
 

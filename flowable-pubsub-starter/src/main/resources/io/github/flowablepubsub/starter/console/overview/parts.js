@@ -1,14 +1,11 @@
 /** Loads the overview's parts independently, so that a request that fails or hangs leaves out only its own part. */
 import { ExpiredLogin, get } from "../api/requests.js";
 import { el } from "../components/dom.js";
-import { errorText, showFailure } from "../components/loading.js";
+import { errorText, inTurn, showFailure } from "../components/loading.js";
 import { time } from "../text/phrases.js";
 
 /** After this time, the overview is drawn without the parts that have not arrived. */
 const TIMEOUT_MILLIS = 10_000;
-
-/** A browser sends only six requests at a time. One stays free for what needs no database, also during an outage. */
-const MAX_RUNNING = 5;
 
 const NO_RESPONSE = "The application has not responded yet.";
 
@@ -56,28 +53,12 @@ export function hasDatabasePart(state) {
  */
 const slow = new Map();
 
-/** The number of requests to the database that run. */
-let running = 0;
-
-/** @type {(() => void)[]} */
-const queued = [];
-
 /**
  * @param {Part} part
  * @returns {Promise<Arrival>}
  */
-async function request({ path, inMemory }) {
-  if (inMemory) {
-    return arrival(path);
-  }
-  while (running >= MAX_RUNNING) {
-    await new Promise((resolve) => queued.push(() => resolve(undefined)));
-  }
-  running++;
-  const result = await arrival(path);
-  running--;
-  queued.shift()?.();
-  return result;
+function request({ path, inMemory }) {
+  return inMemory ? arrival(path) : inTurn(() => arrival(path));
 }
 
 /** @param {string} path */

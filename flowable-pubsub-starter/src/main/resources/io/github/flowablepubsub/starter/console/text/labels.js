@@ -1,4 +1,5 @@
 /** The words for the states and reasons of messages, and for the statuses of instances. */
+import { count } from "./phrases.js";
 
 /** @type {Record<string, string>} */
 const STATES = { PARKED: "Parked", WAITING: "Waiting", OPEN: "Open", DONE: "Delivered", DISCARDED: "Discarded" };
@@ -62,17 +63,34 @@ export function statusVerb({ status }) {
 }
 
 /**
- * The value by which a filter names the cause of failed messages: "java.net.ConnectException at book".
- * @param {{ exception?: string, activity?: string }} group
+ * Whether messages with this reason are grouped by cause.
+ * @param {{ reason?: string }} messages
  */
-export function causeOf({ exception = "Unknown", activity }) {
-  return activity ? `${exception} at ${activity}` : exception;
+export function isFailure({ reason }) {
+  return reason === "PROCESS_FAILED" || reason === "INFRASTRUCTURE_FAILED";
 }
 
 /**
- * A cause without the exception's package.
+ * The value by which a filter names the cause of failed messages: "java.net.ConnectException at book #3f9a1c". Without
+ * the id of a text, it stands for every text.
+ * @param {{ exception?: string, activity?: string, textId?: string }} group
+ */
+export function causeOf({ exception = "Unknown", activity, textId }) {
+  return [exception, activity && `at ${activity}`, textId && `#${textId}`].filter(Boolean).join(" ");
+}
+
+/**
+ * A cause without the exception's package, and without the id of its text.
  * @param {string} cause
  */
 export function causeLabel(cause) {
-  return cause.replace(/^\S*\./, "");
+  return cause.replace(/^\S*\./, "").replace(/ #\w+$/, "");
+}
+
+/**
+ * Says that a group has several error texts; empty if it has one.
+ * @param {Texts} group
+ */
+export function textsLabel({ texts, mixed }) {
+  return texts > 1 ? `${count(texts)} ${mixed ? "different" : "similar"} texts` : "";
 }
