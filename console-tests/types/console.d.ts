@@ -122,7 +122,8 @@ type InboxSelection = {
   versions: string[];
   counts: Count[];
   complete: boolean;
-  /** The console adds the groups from which it has taken the messages. */
+  /** The console adds the groups from which it has taken the messages, or the messages themselves. */
+  messages?: Message[];
   groups?: MessageFailure[];
 };
 type Copies = {

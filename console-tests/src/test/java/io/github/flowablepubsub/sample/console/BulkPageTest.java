@@ -287,6 +287,27 @@ class BulkPageTest extends OutageFixture {
     }
 
     @Test
+    void aDialogForOneMessageOrJobNamesItsOwnCause() throws IOException {
+        errorTexts.put("X", "Order %s was cancelled");
+        publishFailing("X", 12);
+        InboxMessage last = inbox.find(InboxFilter.PARKED, 0, 12).messages().get(11);
+        String cause = "Order " + last.correlationKey() + " was cancelled";
+        prepare(Action.RETRY_JOBS, 1);
+        sql.update("update ACT_RU_DEADLETTER_JOB set EXCEPTION_MSG_ = 'No ink' where ELEMENT_ID_ = 'label'");
+
+        show("/messages", "12 messages");
+        browser.click(By.cssSelector("[aria-label='Select " + last.correlationKey() + "']"));
+        assertThat(dialogOf(By.xpath("//button[.='Discard 1 selected']")))
+                .contains(cause)
+                .doesNotContain("texts");
+        show("/" + last.id(), "Discard");
+        assertThat(dialogOf(By.xpath("//button[.='Discard']"))).contains(cause);
+        show("/jobs", "No ink");
+        browser.click(By.cssSelector(".unfold"));
+        assertThat(dialogOf(By.cssSelector(".members button"))).contains("No ink");
+    }
+
+    @Test
     void aCauseDoesNotHideTheDiscardedMessages() throws IOException {
         publishFailing("R", 3);
         inbox.discardAll(InboxFilter.PARKED.withChannel("paid"), 0, 2, "kermit", "obsolete");

@@ -61,7 +61,9 @@ export function changeSelected(action, filter, messages) {
   const kinds = Map.groupBy(messages, ({ event, state, reason }) => JSON.stringify([event, state, reason]));
   const counts = [...kinds.values()].map((same) => ({ ...same[0], messages: same.length }));
   const what = count(ids.length, "selected message");
-  return reportingErrors(() => confirmAndRun(action, filter, { ids, versions, counts, complete: true }, what));
+  return reportingErrors(() =>
+    confirmAndRun(action, filter, { ids, versions, messages, counts, complete: true }, what),
+  );
 }
 
 /**

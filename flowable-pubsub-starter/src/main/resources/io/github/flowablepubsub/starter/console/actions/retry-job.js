@@ -1,4 +1,5 @@
 /** Retry the failed job of a step or of a send. */
+import { showJobCause } from "../components/job-cards.js";
 import { stepOf } from "../text/names.js";
 import { change, mainButton } from "./dialog.js";
 
@@ -6,7 +7,7 @@ import { change, mainButton } from "./dialog.js";
 export function retryJob(job) {
   const question = {
     title: "Retry this job?",
-    content: `${stepOf(job)} runs again, and repeats its calls to other systems.`,
+    content: [showJobCause(job), `${stepOf(job)} runs again, and repeats its calls to other systems.`],
     button: mainButton("Retry"),
   };
   return change(
