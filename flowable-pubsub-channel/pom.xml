@@ -349,6 +349,12 @@
           <version>${namastack.version}</version>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>org.flowable</groupId>
+          <artifactId>${flowable.starter}</artifactId>
+          <version>${flowable.version}</version>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
       <build>
         <plugins>

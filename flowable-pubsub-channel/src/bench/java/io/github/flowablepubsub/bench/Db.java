@@ -45,10 +45,8 @@ record Db(String url, @Nullable ProcessHandle postmaster) {
         config.setJdbcUrl(url);
         config.setMaximumPoolSize(size);
         config.setMinimumIdle(size);
-        String distance = System.getProperty("bench.distance");
-        if (distance != null && url.startsWith("jdbc:postgresql:")) {
+        if (url.startsWith("jdbc:postgresql:")) {
             config.addDataSourceProperty("socketFactory", Distance.class.getName());
-            config.addDataSourceProperty("socketFactoryArg", distance);
         }
         return new HikariDataSource(config);
     }

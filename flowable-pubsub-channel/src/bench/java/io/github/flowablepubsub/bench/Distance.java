@@ -10,15 +10,16 @@ import java.util.concurrent.locks.LockSupport;
 import org.postgresql.ssl.WrappedFactory;
 
 /**
- * A socket factory that simulates a remote database by delaying each response by the given microseconds. The JDBC
+ * A socket factory that simulates a remote database by delaying each response. The JDBC
  * driver loads the factory by class name, and calls only the overridden method. Nothing is encrypted.
  */
 public final class Distance extends WrappedFactory {
 
-    private final long nanos;
+    private static volatile long nanos = Settings.number("distance", 0) * 1000L;
 
-    public Distance(String micros) {
-        nanos = Long.parseLong(micros) * 1000;
+    /** Sets the time that is added to each round trip of every pool. */
+    static void set(int micros) {
+        nanos = micros * 1000L;
     }
 
     @Override

@@ -28,11 +28,14 @@ final class LatencyBench {
             this(name, topic, startOrder, moved, new ArrayList<>());
         }
 
-        void round(PubSubServer pubsub, String round, int messages, int perSecond) throws InterruptedException {
+        void round(PubSubServer pubsub, String round, int messages, int perSecond, int distance)
+                throws InterruptedException {
             List<String> orders = IntStream.range(0, messages)
                     .mapToObj(i -> topic + round + "-" + i)
                     .toList();
+            Distance.set(0);
             orders.parallelStream().forEach(startOrder);
+            Distance.set(distance);
             List<Long> published = new ArrayList<>();
             long start = System.nanoTime();
             for (int i = 0; i < messages; i++) {
@@ -61,6 +64,14 @@ final class LatencyBench {
         int rounds = Settings.number("rounds", 3);
         int seconds = Settings.number("seconds", 20);
         int perSecond = Settings.number("rate", 20);
+        Report report = new Report(
+                "from publishing to the instance moved, at " + perSecond + " messages/s",
+                "added µs",
+                "side",
+                "p50 ms",
+                "p99 ms",
+                "p50, ours to it",
+                "messages");
         List<AutoCloseable> open = new ArrayList<>();
         List<Side> sides = new ArrayList<>();
         try (PubSubServer pubsub = PubSubServer.start()) {
@@ -68,13 +79,17 @@ final class LatencyBench {
                 sides.add(ours(server, pubsub, open));
                 sides.add(stock(server, pubsub, open));
                 for (Side side : sides) {
-                    side.round(pubsub, "warm", WARM_UP, WARM_UP_RATE);
-                    side.millis().clear();
+                    side.round(pubsub, "warm", WARM_UP, WARM_UP_RATE, 0);
                 }
-                for (int round = 1; round <= rounds; round++) {
-                    for (Side side : sides) {
-                        side.round(pubsub, "r" + round, perSecond * seconds, perSecond);
+                for (String distance : Settings.names("distances", List.of("0", "500"))) {
+                    sides.forEach(side -> side.millis().clear());
+                    for (int round = 1; round <= rounds; round++) {
+                        for (Side side : sides) {
+                            String name = distance + "r" + round;
+                            side.round(pubsub, name, perSecond * seconds, perSecond, Integer.parseInt(distance));
+                        }
                     }
+                    addRows(report, distance, sides);
                 }
             } finally {
                 for (int i = open.size() - 1; i >= 0; i--) {
@@ -82,30 +97,23 @@ final class LatencyBench {
                 }
             }
         }
-        return report(sides, perSecond);
+        return report.note(
+                "Instances wait before. Through the client library over gRPC, publishing in this process. Sides"
+                        + " alternate; " + WARM_UP + " messages of each come before.");
     }
 
-    private static Report report(List<Side> sides, int perSecond) {
-        Report report = new Report(
-                "from publishing to the instance moved, at " + perSecond + " messages/s",
-                "side",
-                "p50 ms",
-                "p99 ms",
-                "p50, ours to it",
-                "messages");
+    private static void addRows(Report report, String distance, List<Side> sides) {
         double ours = Stats.median(sides.get(0).millis());
         for (Side side : sides) {
             double p50 = Stats.median(side.millis());
             report.row(
+                    distance,
                     side.name(),
                     Stats.text("%.1f", p50),
                     Stats.text("%.1f", Stats.percentile(side.millis(), 99)),
                     Stats.text("%.3f", ours / p50),
                     side.millis().size());
         }
-        return report.note(
-                "Instances wait before. Through the client library over gRPC, publishing in this process. Sides"
-                        + " alternate; " + WARM_UP + " messages of each come before.");
     }
 
     private static void topic(PubSubServer pubsub, String topic) {

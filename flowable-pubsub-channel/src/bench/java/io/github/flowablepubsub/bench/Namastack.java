@@ -98,6 +98,9 @@ final class Namastack implements Side {
                         "namastack.outbox.processing.executor-max-pool-size=" + threads,
                         "namastack.outbox.instance.heartbeat-interval=1s",
                         "namastack.outbox.instance.rebalance-interval=1s",
+                        "flowable.process.enabled=false",
+                        "flowable.eventregistry.enabled=false",
+                        "flowable.idm.enabled=false",
                         "spring.jmx.enabled=false",
                         "logging.level.root=WARN")
                 .initializers(context -> {

@@ -31,14 +31,22 @@ import org.flowable.eventregistry.impl.EventRegistryEngineConfiguration;
 import org.flowable.eventregistry.impl.cfg.StandaloneEventRegistryEngineConfiguration;
 import org.flowable.eventregistry.impl.configurator.EventRegistryEngineConfigurator;
 
-/** A plain process engine, with the plugin or without it; the job executor is off. */
+/** A process engine, with the plugin or without it. That of {@link #start} is plain, and its job executor is off. */
 final class Node implements AutoCloseable {
 
     final ProcessEngine engine;
     final PubSubEngineConfigurator plugin;
     private final DataSource pool;
 
-    private Node(ProcessEngine engine, PubSubEngineConfigurator plugin, DataSource pool) {
+    private final Runnable stop;
+
+    /** A way to build an engine whose channels can use the given beans. */
+    interface Starter {
+        Node start(DataSource pool, PubSubEngineConfigurator plugin, Map<Object, Object> beans);
+    }
+
+    Node(ProcessEngine engine, PubSubEngineConfigurator plugin, DataSource pool, Runnable stop) {
+        this.stop = stop;
         this.engine = engine;
         this.plugin = plugin;
         this.pool = pool;
@@ -95,7 +103,8 @@ final class Node implements AutoCloseable {
         configuration.setEventRegistryConfigurator(
                 new EventRegistryEngineConfigurator().setEventEngineConfiguration(events));
         configuration.addConfigurator(plugin);
-        return new Node(configuration.buildProcessEngine(), plugin, pool);
+        ProcessEngine engine = configuration.buildProcessEngine();
+        return new Node(engine, plugin, pool, engine::close);
     }
 
     ProcessEngineConfigurationImpl configuration() {
@@ -128,6 +137,11 @@ final class Node implements AutoCloseable {
 
     /** Deploys the event and process of {@link Models}, and a Pub/Sub channel for each given key. */
     Node deploy(String... channels) {
+        return deployWith(Models.PROCESS, channels);
+    }
+
+    /** Deploys the same with another process. */
+    Node deployWith(String process, String... channels) {
         var deployment = events().createDeployment().addEventDefinition("e.event", Models.EVENT);
         for (String channel : channels) {
             deployment.addChannelDefinition(channel + ".channel", Models.channel(channel, channel + "-sub"));
@@ -135,7 +149,7 @@ final class Node implements AutoCloseable {
         deployment.deploy();
         engine.getRepositoryService()
                 .createDeployment()
-                .addString("p.bpmn20.xml", Models.PROCESS)
+                .addString("p.bpmn20.xml", process)
                 .deploy();
         return this;
     }
@@ -166,7 +180,7 @@ final class Node implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        engine.close();
+        stop.run();
         if (pool instanceof Closeable closeable) {
             closeable.close();
         }

@@ -30,6 +30,9 @@ final class Scenario implements AutoCloseable {
     private final Map<String, Long> published = new ConcurrentHashMap<>();
     private final Map<String, Long> delivered = new ConcurrentHashMap<>();
 
+    /** Builds the engines of {@link #addNode}. */
+    Node.Starter starter = Node::start;
+
     Scenario(Postgres server) throws SQLException {
         this(server.create());
     }
@@ -54,7 +57,7 @@ final class Scenario implements AutoCloseable {
             int connections, UnaryOperator<PubSubSettings> settings, Map<Object, Object> beans, Consumer<Node> deploy) {
         HikariDataSource pool = db.pool(connections);
         pool.setConnectionTimeout(3000);
-        Node node = Node.start(
+        Node node = starter.start(
                 counting.wrap(pool),
                 new PubSubEngineConfigurator(settings.apply(Node.settings(pubsub.endpoint())
                         .setStopTimeout(Duration.ofSeconds(2))
@@ -88,6 +91,11 @@ final class Scenario implements AutoCloseable {
         delivered.remove(order);
         published.put(order, System.nanoTime());
         pubsub.publish(Models.CHANNEL, Models.completion(order), Messages.newEvent());
+    }
+
+    /** Returns the number of orders for which a message was published. */
+    int orders() {
+        return published.size();
     }
 
     void delivered(String order) {

@@ -48,7 +48,12 @@ final class Stock implements AutoCloseable {
 
     /** Starts an engine, and deploys the process, the event and a channel. */
     Stock(DataSource pool) {
-        this(pool, started -> started.deploy()
+        this(pool, Node::start, Models.PROCESS);
+    }
+
+    /** Deploys the same with another process. */
+    Stock(DataSource pool, Node.Starter starter, String process) {
+        this(pool, starter, started -> started.deployWith(process)
                 .events()
                 .createDeployment()
                 .addChannelDefinition("stock.channel", Models.stockChannel(ADAPTER, ""))
@@ -57,7 +62,11 @@ final class Stock implements AutoCloseable {
 
     /** Starts an engine, and deploys its files with {@code deploy}. */
     Stock(DataSource pool, Consumer<Node> deploy) {
-        node = Node.start(
+        this(pool, Node::start, deploy);
+    }
+
+    private Stock(DataSource pool, Node.Starter starter, Consumer<Node> deploy) {
+        node = starter.start(
                 pool, PubSubEngineConfigurator.disabled(), Map.of(ADAPTER, adapter, IDLE_ADAPTER, new Adapter()));
         deploy.accept(node);
     }
