@@ -2,6 +2,7 @@ package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.guard.NestedCommand;
+import io.github.flowablepubsub.pipelining.PipelinedCommand;
 import io.github.flowablepubsub.support.CloseListener;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,12 +19,13 @@ import org.slf4j.LoggerFactory;
  * commit, because after that point the work may be committed despite an exception.
  */
 @Internal
-public final class InboxCommand<T> implements Command<T>, CloseListener {
+public final class InboxCommand<T> implements Command<T>, CloseListener, PipelinedCommand {
 
     private static final Logger log = LoggerFactory.getLogger(InboxTransactions.class);
     private static final String ATTRIBUTE = InboxCommand.class.getName();
 
     private final Function<DbSqlSession, T> work;
+    private final boolean pipelined;
     private final List<AfterCommit> callbacks = new ArrayList<>();
     private @Nullable CommandContext context;
     private @Nullable DbSqlSession session;
@@ -31,7 +33,17 @@ public final class InboxCommand<T> implements Command<T>, CloseListener {
     private boolean flushed;
 
     InboxCommand(Function<DbSqlSession, T> work) {
+        this(work, /* pipelined= */ false);
+    }
+
+    InboxCommand(Function<DbSqlSession, T> work, boolean pipelined) {
         this.work = work;
+        this.pipelined = pipelined;
+    }
+
+    @Override
+    public boolean isPipelined() {
+        return pipelined;
     }
 
     /** Remembers a callback for {@link #runSkippedCallbacks}, if the context belongs to an inbox transaction. */

@@ -7,6 +7,7 @@ import io.github.flowablepubsub.inbox.InboxMessage.Seen;
 import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
+import io.github.flowablepubsub.pipelining.Pipeline;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -220,6 +221,18 @@ public final class InboxSession {
             inbox().removeMatchKeys(List.of(row.id()));
         }
         return change(row.seen(), row.lane(), row.eventKey(), row.mayHaveWaited(), attempts, change, null);
+    }
+
+    /**
+     * Runs the work that writes a delivery's {@link #change}. If that ends with marking the row {@code DONE}, the mark
+     * travels with Flowable's writes, and the work runs again if the mark fails.
+     */
+    public void sendWithFlushIfLast(InboxRow row, RowChange change, Runnable write) {
+        if (change.isDelivered() && !row.mayHaveWaited()) {
+            Pipeline.current().sendWithFlush(InboxMapper.class.getName() + ".markDelivered", write);
+        } else {
+            write.run();
+        }
     }
 
     /**

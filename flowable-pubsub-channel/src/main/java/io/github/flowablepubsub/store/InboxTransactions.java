@@ -3,6 +3,7 @@ package io.github.flowablepubsub.store;
 import com.google.common.base.Throwables;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.Lane;
+import io.github.flowablepubsub.pipelining.PipelineInterceptor;
 import io.github.flowablepubsub.support.Causes;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -134,6 +135,7 @@ public final class InboxTransactions {
                     + ". Run the engine on one of these, or take flowable-pubsub-channel off the class path.");
         }
         StatementTimeout.addTo(configuration);
+        PipelineInterceptor.addTo(configuration);
         for (JdbcType numeric : List.of(JdbcType.BIGINT, JdbcType.NUMERIC, JdbcType.DECIMAL)) {
             configuration.getTypeHandlerRegistry().register(OffsetDateTime.class, numeric, new MicrosTypeHandler());
         }
@@ -174,7 +176,7 @@ public final class InboxTransactions {
     }
 
     /**
-     * Runs work that calls the application's code in a new transaction. Such code may register a callback that throws
+     * Runs a delivery in a new, pipelined transaction. The application's code may register a callback that throws
      * after the commit. That failure is logged, and the work's result is returned.
      *
      * @param isCommitted finds out in another transaction whether the work with this result was committed; asked only
@@ -183,7 +185,7 @@ public final class InboxTransactions {
      */
     public <T> T call(
             Function<InboxSession, T> work, BiPredicate<InboxSession, T> isCommitted, Supplier<String> subject) {
-        InboxCommand<T> command = new InboxCommand<>(session -> apply(work, session));
+        InboxCommand<T> command = new InboxCommand<>(session -> apply(work, session), /* pipelined= */ true);
         try {
             return execute(command);
         } catch (RuntimeException | Error failure) {

@@ -37,10 +37,18 @@ class SystemTest {
     private static final int HISTORIES_PER_MESSAGE_HISTORY = 4;
     private static final int HISTORIES_PER_LOOKUP_HISTORY = 6;
 
-    private final TestDatabase database = TestDatabase.valueOf(System.getProperty("system.database", "H2"));
+    private final TestDatabase database = database();
 
     /** Reused for all seeds, because building the engines takes longer than running a scenario. */
     private @Nullable Cluster cluster;
+
+    TestDatabase database() {
+        return TestDatabase.valueOf(System.getProperty("system.database", "H2"));
+    }
+
+    int defaultHistories() {
+        return DEFAULT_HISTORIES;
+    }
 
     @TestFactory
     Stream<DynamicTest> theGuaranteesHoldInRandomCombinationsOfFeaturesAndFaults() {
@@ -208,10 +216,10 @@ class SystemTest {
                 }));
     }
 
-    private static LongStream seeds() {
+    private LongStream seeds() {
         long first = Long.getLong("system.seed", 1);
         int histories =
-                Integer.getInteger("system.histories", Long.getLong("system.seed") == null ? DEFAULT_HISTORIES : 1);
+                Integer.getInteger("system.histories", Long.getLong("system.seed") == null ? defaultHistories() : 1);
         return LongStream.range(first, first + histories);
     }
 

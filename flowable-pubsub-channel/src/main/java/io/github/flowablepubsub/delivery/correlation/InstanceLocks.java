@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.ChannelId;
 import io.github.flowablepubsub.inbox.Incoming;
+import io.github.flowablepubsub.pipelining.Pipeline;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceLockMapper;
 import io.github.flowablepubsub.store.InstanceLockMapper.LockTimeout;
@@ -47,6 +48,7 @@ public final class InstanceLocks implements AutoCloseable {
     private static final Duration LATE_POLL = Duration.ofMillis(25);
 
     private final LocalInstanceLocks localLocks;
+    private final Receivers receivers;
     private final Callers callers;
     private final Audience audience;
     private final boolean forOperator;
@@ -86,6 +88,7 @@ public final class InstanceLocks implements AutoCloseable {
 
     InstanceLocks(LocalInstanceLocks localLocks, Receivers receivers, boolean forOperator) {
         this.localLocks = localLocks;
+        this.receivers = receivers;
         this.callers = new Callers(receivers);
         this.audience = new Audience(callers);
         this.forOperator = forOperator;
@@ -146,6 +149,7 @@ public final class InstanceLocks implements AutoCloseable {
     void lockEarly(List<EventSubscription> matches) {
         String instance = matches.size() == 1 ? Receivers.instance(matches.get(0)) : null;
         if (instance != null && locked.isEmpty()) {
+            Pipeline.current().expect(() -> receivers.readsOf(matches.get(0)));
             lock(List.of(instance));
         }
     }
@@ -231,6 +235,7 @@ public final class InstanceLocks implements AutoCloseable {
     private boolean lockRoots(SortedSet<String> roots) {
         roots.removeAll(locked);
         if (!roots.isEmpty()) {
+            Pipeline.current().expect(List::of); // what was read before this lock may be stale
             lock(List.copyOf(roots));
         }
         boolean outdated = searchOutdated;

@@ -12,6 +12,8 @@ import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.model.definitions.StoredCases;
 import io.github.flowablepubsub.model.definitions.StoredProcesses;
 import io.github.flowablepubsub.model.definitions.UnreadableDefinitions;
+import io.github.flowablepubsub.pipelining.ExpectedRead;
+import io.github.flowablepubsub.pipelining.TriggerReads;
 import io.github.flowablepubsub.store.EngineMapper;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.StoredDefinition.Kind;
@@ -56,6 +58,8 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class Receivers extends BpmnEventRegistryEventConsumer {
+
+    private static final String WAITING = EngineMapper.class.getName() + ".waiting";
 
     public Receivers(ProcessEngineConfigurationImpl engine) {
         super(engine);
@@ -299,16 +303,21 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
     @Nullable
     ExecutionEntity waitingExecution(EventSubscription subscription) {
         String id = subscription.getExecutionId();
-        // Don't preload with eager fetching: on finding one execution in its cache, Flowable would assume that the
-        // whole execution tree is loaded.
-        if (!processEngineConfiguration.getPerformanceSettings().isEnableEagerExecutionTreeFetching()
-                && CommandContextUtil.getEntityCache().findInCache(ExecutionEntityImpl.class, id) == null) {
+        if (mayPreload() && CommandContextUtil.getEntityCache().findInCache(ExecutionEntityImpl.class, id) == null) {
             // One query caches the execution and its process instance, which the engine reads next.
-            Context.getCommandContext()
-                    .getSession(DbSqlSession.class)
-                    .selectList(EngineMapper.class.getName() + ".waiting", subscription);
+            Context.getCommandContext().getSession(DbSqlSession.class).selectList(WAITING, subscription);
         }
         return findExecution(id);
+    }
+
+    /** With eager fetching, Flowable takes one cached execution as proof that the whole tree is loaded. */
+    private boolean mayPreload() {
+        return !processEngineConfiguration.getPerformanceSettings().isEnableEagerExecutionTreeFetching();
+    }
+
+    /** Returns the queries that a delivery to this receiver will probably make, once it has the instance's lock. */
+    List<ExpectedRead> readsOf(EventSubscription receiver) {
+        return !isCase(receiver) && mayPreload() ? TriggerReads.of(receiver, WAITING) : List.of();
     }
 
     /** Loads an execution; null if it has ended. */

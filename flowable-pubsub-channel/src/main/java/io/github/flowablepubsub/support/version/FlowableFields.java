@@ -1,6 +1,9 @@
 package io.github.flowablepubsub.support.version;
 
 import io.github.flowablepubsub.Internal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.ibatis.reflection.DefaultReflectorFactory;
@@ -9,6 +12,8 @@ import org.apache.ibatis.reflection.Reflector;
 import org.apache.ibatis.reflection.ReflectorFactory;
 import org.apache.ibatis.reflection.SystemMetaObject;
 import org.apache.ibatis.reflection.invoker.Invoker;
+import org.flowable.common.engine.api.delegate.event.FlowableEventType;
+import org.flowable.common.engine.impl.event.FlowableEventSupport;
 import org.flowable.common.engine.impl.interceptor.Command;
 import org.flowable.engine.impl.cmd.TriggerCmd;
 import org.flowable.eventregistry.impl.DefaultEventRegistry;
@@ -30,10 +35,13 @@ public final class FlowableFields {
         PROCESS_INSTANCE_ID("processInstanceId"),
         TASK_ID("taskId"),
         ASYNC("async"),
+        PROCESS_VARIABLES("processVariables"),
         HANDLE_TRANSACTIONS("handleTransactions"),
         CLOSE_ENTITY_MANAGER("closeEntityManager"),
         INBOUND_EVENT_PROCESSOR("inboundEventProcessor"),
-        JOB("job");
+        JOB("job"),
+        EVENT_LISTENERS("eventListeners"),
+        TYPED_LISTENERS("typedListeners");
 
         final String fieldName;
 
@@ -54,6 +62,10 @@ public final class FlowableFields {
     /** Returns whether the command comes from {@code triggerAsync}. */
     public static boolean isAsync(TriggerCmd command) {
         return flag(command, Field.ASYNC);
+    }
+
+    public static boolean hasVariables(TriggerCmd command) {
+        return fieldsOf(command).getValue(Field.PROCESS_VARIABLES.fieldName) instanceof Map<?, ?> all && !all.isEmpty();
     }
 
     /** Returns the id of the execution that the command names, if it names one. */
@@ -99,6 +111,20 @@ public final class FlowableFields {
                 throw new IllegalStateException("Can't read the job of Flowable's LockExclusiveJobCmd", e);
             }
         };
+    }
+
+    /** Returns the listeners for all events. */
+    public static List<?> listeners(FlowableEventSupport events) {
+        return (List<?>) fieldsOf(events).getValue(Field.EVENT_LISTENERS.fieldName);
+    }
+
+    /** Returns a copy of the listeners for single types of events. Flowable changes them under this lock. */
+    @SuppressWarnings("unchecked") // the field has this type
+    public static Map<FlowableEventType, List<?>> typedListeners(FlowableEventSupport events) {
+        synchronized (events) {
+            return new HashMap<>(
+                    (Map<FlowableEventType, List<?>>) fieldsOf(events).getValue(Field.TYPED_LISTENERS.fieldName));
+        }
     }
 
     private static boolean flag(Object owner, Field field) {

@@ -7,6 +7,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.github.flowablepubsub.support.version.FlowableFields.Field;
 import java.net.URL;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.flowable.eventregistry.api.InboundEventProcessor;
 import org.flowable.job.api.Job;
@@ -22,6 +24,7 @@ class FlowableFieldsTest {
 
     private static final String BPMN = "org.flowable.engine.impl.cmd.";
     private static final String CMMN = "org.flowable.cmmn.engine.impl.cmd.";
+    private static final String EVENT_SUPPORT = "org.flowable.common.engine.impl.event.FlowableEventSupport";
     private static final String VARIABLES = "org.flowable.variable.service.impl.types.";
 
     /** A field that the plugin expects in a class of Flowable, or in one of its superclasses. */
@@ -82,10 +85,13 @@ class FlowableFieldsTest {
                         CMMN + "NeedsActiveTaskCmd",
                         CMMN + "CompleteTaskCmd");
             case ASYNC -> in(field, boolean.class, BPMN + "TriggerCmd");
+            case PROCESS_VARIABLES -> in(field, Map.class, BPMN + "TriggerCmd");
             case HANDLE_TRANSACTIONS, CLOSE_ENTITY_MANAGER ->
                 in(field, boolean.class, VARIABLES + "EntityManagerSessionImpl");
             case INBOUND_EVENT_PROCESSOR ->
                 in(field, InboundEventProcessor.class, "org.flowable.eventregistry.impl.DefaultEventRegistry");
+            case EVENT_LISTENERS -> in(field, List.class, EVENT_SUPPORT);
+            case TYPED_LISTENERS -> in(field, Map.class, EVENT_SUPPORT);
             case JOB -> in(field, Job.class, "org.flowable.job.service.impl.cmd.LockExclusiveJobCmd");
         };
     }
