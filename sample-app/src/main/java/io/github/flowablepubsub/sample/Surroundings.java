@@ -3,6 +3,7 @@ package io.github.flowablepubsub.sample;
 import io.github.flowablepubsub.server.PubSubServer;
 import java.util.Objects;
 import java.util.Optional;
+import org.flowable.engine.HistoryService;
 import org.flowable.engine.ManagementService;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.env.Environment;
@@ -14,11 +15,17 @@ public class Surroundings {
 
     private final Optional<PubSubServer> server;
     private final Environment environment;
+    private final HistoryService history;
     private final String engine;
 
-    Surroundings(ObjectProvider<PubSubServer> server, Environment environment, ManagementService management) {
+    Surroundings(
+            ObjectProvider<PubSubServer> server,
+            Environment environment,
+            ManagementService management,
+            HistoryService history) {
         this.server = Optional.ofNullable(server.getIfAvailable());
         this.environment = environment;
+        this.history = history;
         this.engine = Objects.requireNonNullElse(management.getProperties().get("schema.version"), "?");
     }
 
@@ -38,11 +45,13 @@ public class Surroundings {
     }
 
     /**
-     * Returns the prefix for this run's order numbers. With a persistent database, each run has its own prefix, so that
-     * order numbers don't collide.
+     * Returns the prefix for this run's order numbers. If an earlier run may have left orders or messages, this run has
+     * its own prefix, so that order numbers don't collide.
      */
     String orderPrefix() {
-        return fresh() ? "A-" : "A" + Long.toString(System.currentTimeMillis() / 1000, Character.MAX_RADIX) + "-";
+        boolean first = server.isPresent()
+                && history.createHistoricProcessInstanceQuery().count() == 0;
+        return first ? "A-" : "A" + Long.toString(System.currentTimeMillis() / 1000, Character.MAX_RADIX) + "-";
     }
 
     String pubSub() {
