@@ -233,10 +233,24 @@ class OrderPageTest extends ConsoleFixture {
                         "each.cells[0].textContent + ' ' + each.cells[1].textContent"))
                 .containsExactly("Order fulfilment SO-1001", "Shipping called by Order fulfilment SO-1001");
         Accessibility.check(browser);
+        browser.wholePictures("order");
+    }
+
+    /** The manual advises against an interrupting event sub-process, so its picture shows the model without one. */
+    @Test
+    void theOrderInTheManualsPictureHasAFailedJob_anOverduePayment_andACalledProcess() throws IOException {
+        outOfStock.add("SO-1042");
+        startVariant("SO-1042", model -> model.replaceAll("(?s)<subProcess id=\"cancellation\".*</subProcess>", "")
+                .replaceAll("<bpmndi:\\w+ bpmnElement=\"(cancel|refund).*", ""));
+        awaitOrder("SO-1042", order -> hasSent(order) && hasJob(order, FailedJob.State.FAILING));
+
+        open("SO-1042");
+
+        assertThat(shapes(".bpmn-sub-process-event")).isEmpty();
+        assertThat(badges()).containsExactlyInAnyOrder("reserve: 1 failed", "paid: 1 overdue", "ship: 1 waiting");
         browser.run("document.querySelector('.cards details').open = false");
         browser.look(1280, 1100, "light");
-        browser.picture("console-order", 1012);
-        browser.wholePictures("order");
+        browser.picture("console-order", 980);
     }
 
     @Test
