@@ -234,6 +234,7 @@ type Wait = Receiver & {
   expectedBy?: string;
   overdue: boolean;
   channel: string;
+  channels: string[];
   nullKey: boolean;
   byLookup: boolean;
   events: string[];
@@ -253,7 +254,7 @@ type HeldTimer = {
   row?: number;
 };
 
-type EndingTimer = { activity: string; name?: string; due: string };
+type EndingTimer = { activity: string; name?: string; due: string; overdue: boolean };
 type WaitGroup = {
   overdueSince?: string;
   process: string;
@@ -417,6 +418,7 @@ type Entry = { at: string } & (
       state: string;
       reason?: string;
       duplicates: number;
+      resendOf?: number;
     }
   | { kind: "DELIVERED"; row: number; event?: string; instance: string; activity?: string }
   | { kind: "SENT"; channel: string; event: string; instance: string; activity: string }

@@ -21,6 +21,7 @@ export const instance = withDefaults({
 export const wait = withDefaults({
   ...PAYMENT,
   events: ["paid"],
+  channels: ["payments"],
   subscription: "s1",
   instance: "i1",
   activity: "pay",
@@ -77,8 +78,19 @@ export const token = withDefaults({
 });
 export const strays = withDefaults({ misspelt: [], keyless: [], filtered: [] });
 
-export function received({ id, receivedAt, channel, event, correlationKey, state, reason }) {
-  return { kind: "RECEIVED", row: id, at: receivedAt, channel, event, correlationKey, state, reason, duplicates: 0 };
+export function received({ id, receivedAt, channel, event, correlationKey, state, reason, resendOf }) {
+  return {
+    kind: "RECEIVED",
+    row: id,
+    at: receivedAt,
+    channel,
+    event,
+    correlationKey,
+    state,
+    reason,
+    duplicates: 0,
+    resendOf,
+  };
 }
 
 /** The timeline's entries for a payment that was delivered. */

@@ -17,7 +17,7 @@ const channel = oneOf("payments", "payments", "refunds");
 const owner = fc.nat(5);
 
 const STATES = {
-  OPEN: [undefined, "IN_WORK", "PROCESS_FAILED"],
+  OPEN: [undefined, "IN_WORK", "YIELDING", "PROCESS_FAILED"],
   WAITING: ["NO_MATCH", "NO_MATCH", "SUSPENDED", "HELD_BACK"],
   PARKED: ["NO_MATCH", "AMBIGUOUS", "UNREADABLE", "DUPLICATE_CONFLICT", undefined],
   DONE: [undefined],

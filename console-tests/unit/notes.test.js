@@ -223,3 +223,31 @@ test("a dropped step stands between its instance's start and end, even if a deli
 test("the advice on a dropped step yields to that on a restarted order, because both would do the work", () => {
   assert.match(DROPPED_ADVICE, /If a new instance replaces .* follow only “An order was restarted”/);
 });
+
+test("a pause of a less likely channel counts only if the awaited message may be behind it", () => {
+  const awaited = wait({ channels: ["payments", "second"] });
+  const advised = (changes, given) =>
+    diagnose(facts({ waiting: [awaited], pauses: [pause({ channel: "second", ...changes })], ...given })).advised?.kind;
+  const overdue = { ...awaited, overdue: true };
+  assert.equal(advised({ scope: "CONSUMPTION" }), "resume");
+  assert.equal(advised({}, { waiting: [overdue] }), "resume");
+  assert.equal(advised({}, { waiting: [{ ...overdue, optional: true }] }), "resume");
+  assert.equal(advised({}), undefined);
+  assert.equal(advised({ scope: "CONSUMPTION" }, { messages: [message({ state: "OPEN" })] }), undefined);
+  assert.equal(advised({ channel: "other", scope: "CONSUMPTION" }, { waiting: [overdue] }), "enter");
+  const heldTimers = [{ instance: "i1", activity: "giveUp", due: at(12), cause: "PAUSE", channel: "other" }];
+  assert.equal(advised({ channel: "other" }, { heldTimers }), "resume");
+});
+
+test("entering is not recommended while a timer is due", () => {
+  const diagnosed = (overdue, heldTimers = []) => {
+    const endingTimer = { activity: "giveUp", due: at(12), overdue };
+    return diagnose(facts({ waiting: [wait({ overdue: true, endingTimer })], heldTimers }));
+  };
+  const held = [{ instance: "i1", activity: "giveUp", due: at(12), cause: "BACKLOG", channel: "payments" }];
+  assert.equal(diagnosed(false).advised.kind, "enter");
+  for (const { advised, deadlines } of [diagnosed(true), diagnosed(true, held)]) {
+    assert.equal(advised, undefined);
+    assert.equal(read(deadlines).match(/was due at 12:00/g).length, 1);
+  }
+});

@@ -226,9 +226,10 @@ record MessageDrafts(EventDefinitions definitions) {
         String suspected =
                 "the first message with this event and key is parked as a conflict if a receiver waits for it. "
                         + withoutReceiver(channel, event);
-        String within = "If the real message comes within " + DurationText.of(policy.window());
+        String always = "If the real message comes within " + DurationText.of(policy.window())
+                + ", on any channel, it is not delivered";
         if (!key.isNamed()) {
-            return within + ", it is not delivered: " + suspected;
+            return always + ": " + suspected;
         }
         String condition =
                 switch (key.type()) {
@@ -253,7 +254,9 @@ record MessageDrafts(EventDefinitions definitions) {
         if (channel.config().isBroadcast(event)) {
             recognized = conflict + ", because other listeners may still need it";
         }
-        return within + condition + ", it is " + recognized + ". Failing that, " + suspected;
+        // A deduplication key counts only within its channel.
+        return always + ". If it comes on channel " + channel.id() + condition + ", it is " + recognized
+                + ". Failing that, " + suspected;
     }
 
     private static String withoutReceiver(RegisteredChannel channel, String event) {

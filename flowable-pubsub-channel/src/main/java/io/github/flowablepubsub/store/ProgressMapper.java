@@ -115,6 +115,12 @@ public interface ProgressMapper {
     /** Returns the newest messages with these correlation keys that have not been delivered. */
     List<InboxMessage> undelivered(Collection<String> keys, int limit);
 
+    /** A suspected resend, and the row that it may repeat. */
+    record Resend(Long row, Long original) {}
+
+    /** Returns the suspected resends among these rows. */
+    List<Resend> resends(Collection<Long> rows);
+
     /** Returns the correlation keys of an event's unfinished messages. Reads up to {@code limit} rows of each state. */
     List<String> unfinishedKeys(String event, int limit);
 

@@ -103,6 +103,12 @@
         order by i.ID_ + 0 desc limit #{limit}
     </select>
 
+    <select id="resends" resultType="io.github.flowablepubsub.store.ProgressMapper$Resend" flushCache="true">
+        <include refid="pubsub.select"/> ID_, COPY_OF_ from ${prefix}FLW_PUBSUB_INBOX
+        where ID_ in <foreach collection="rows" item="v" open="(" separator="," close=")">#{v}</foreach>
+            and COPY_OF_ is not null
+    </select>
+
     <sql id="keysInState">
         select CORRELATION_KEY_ from (
             select EVENT_KEY_, CORRELATION_KEY_ from ${prefix}FLW_PUBSUB_INBOX

@@ -149,6 +149,17 @@ class CancellationByPhoneTest extends ConsoleFixture {
     }
 
     @Test
+    void aPreviewCountsAllWaits_alsoThoseThatItDoesNotList() throws IOException {
+        String shipment = ship("S-60", 60);
+
+        openEntry(shipment, "shipmentCancelled for S-60");
+
+        assertThat(preview()).contains("at Cancellation", "60 receivers in all").doesNotContain("10 waits");
+        browser.wholePictures("phone-many");
+        press("Cancel");
+    }
+
+    @Test
     void oneEntryCancelsBothBranches_andALaterPaymentIsNotConsumed() throws IOException {
         String order = runtime.startProcessInstanceByKey("packAndPay", Map.of("orderId", "4711"))
                 .getId();

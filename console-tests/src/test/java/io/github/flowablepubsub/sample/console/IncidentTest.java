@@ -316,8 +316,8 @@ class IncidentTest extends ConsoleFixture {
         press("Preview");
         browser.textWith("amountInCents must be a whole number without separators");
         assertThat(texts("dialog button:enabled:not([type=button])"))
-                .as("buttons that submit")
-                .isEmpty();
+                .as("buttons that the Enter key can press")
+                .containsExactly("Preview");
         assertThat(texts("dialog .main:disabled")).hasSize(1);
 
         browser.type(amount, Keys.chord(Keys.CONTROL, "a") + "120050");

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The event and channel that a group of event subscriptions waits for, and the time after which the wait is overdue.
  *
- * @param channel key of the channel that delivers the event; empty if several channels may deliver it
+ * @param channel key of the likeliest channel to deliver the event; empty if several are equally likely
+ * @param channelKeys the keys of all channels that may deliver the event
  * @param events one event key, the name of one plain BPMN message, or the events that {@code awaitedAt} lists
  * @param within the time limit; null if the wait never becomes overdue
  * @param target for a plain BPMN message, where the instance keeps its correlation key; null for an event registry
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record Expectation(
         WaitPoint point,
         String channel,
+        List<String> channelKeys,
         List<String> events,
         @Nullable Duration within,
         @Nullable BpmnMessageTarget target) {
@@ -86,7 +88,7 @@ public record Expectation(
                         target == null
                                 ? point.group().eventType()
                                 : point.group().messageName()));
-        return Optional.of(new Expectation(point, channel, events, first.within(), target));
+        return Optional.of(new Expectation(point, channel, keysOf(sources), events, first.within(), target));
     }
 
     /** Returns the events that the channels list for an activity. */
@@ -122,11 +124,16 @@ public record Expectation(
     }
 
     private static Optional<String> onlyChannel(List<Source> sources) {
-        List<String> keys = sources.stream()
+        List<String> keys = keysOf(sources);
+        return keys.size() == 1 ? Optional.of(keys.get(0)) : Optional.empty();
+    }
+
+    private static List<String> keysOf(List<Source> sources) {
+        return sources.stream()
                 .map(source -> source.channel().id().key())
                 .distinct()
+                .sorted()
                 .toList();
-        return keys.size() == 1 ? Optional.of(keys.get(0)) : Optional.empty();
     }
 
     /** Returns a {@link Source} for each of the channel's events that can trigger the waiting activity. */

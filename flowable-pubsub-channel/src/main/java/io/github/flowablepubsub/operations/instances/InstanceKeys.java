@@ -77,7 +77,19 @@ public final class InstanceKeys {
     }
 
     public List<String> endedWithVariable(String key, int limit) {
-        return variables.isEmpty() ? List.of() : exactly(key, mapper.endedWithVariable(variables, key, limit));
+        return variables.isEmpty()
+                ? List.of()
+                : exactly(key, mapper.endedWithVariable(variables, key, /* anyCase= */ false, limit));
+    }
+
+    /** Like {@link #variableSpellings}, for the instances that ended last. */
+    public List<String> endedSpellings(String key, int limit) {
+        return variables.isEmpty()
+                ? List.of()
+                : mapper.endedWithVariable(variables, key, /* anyCase= */ true, limit).stream()
+                        .map(InstanceMapper.VariableMatch::text)
+                        .distinct()
+                        .toList();
     }
 
     public List<String> withVariable(String key, int limit) {

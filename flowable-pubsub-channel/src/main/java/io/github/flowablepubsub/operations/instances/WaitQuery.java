@@ -80,7 +80,7 @@ public final class WaitQuery {
     }
 
     /** Returns the time by the engine's clock, which also dates event subscriptions and jobs. */
-    static Instant now() {
+    public static Instant now() {
         return CommandContextUtil.getProcessEngineConfiguration()
                 .getClock()
                 .getCurrentTime()
@@ -332,7 +332,8 @@ public final class WaitQuery {
                     expected.events(),
                     expected.point().group().tenantId(),
                     null,
-                    List.of()));
+                    List.of(),
+                    expected.channelKeys()));
         }
         return described;
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.model.definitions.Definitions;
 import io.github.flowablepubsub.model.timers.InterruptedWaits;
+import io.github.flowablepubsub.operations.instances.WaitQuery;
 import io.github.flowablepubsub.store.ProgressMapper;
 import io.github.flowablepubsub.store.ProgressMapper.ExecutionRow;
 import io.github.flowablepubsub.store.ProgressMapper.TimerRow;
@@ -58,7 +59,10 @@ final class EndingTimers {
                 .filter(timer -> scopes.contains(timer.parent()) && ends(timer, wait, token))
                 .findFirst()
                 .map(timer -> new WaitingInstance.EndingTimer(
-                        timer.activity(), definitions.activityName(timer.definition(), timer.activity()), timer.due()))
+                        timer.activity(),
+                        definitions.activityName(timer.definition(), timer.activity()),
+                        timer.due(),
+                        !timer.due().isAfter(WaitQuery.now())))
                 .orElse(null);
     }
 

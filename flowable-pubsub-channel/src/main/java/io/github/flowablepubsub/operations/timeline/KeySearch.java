@@ -62,15 +62,21 @@ final class KeySearch {
 
     /**
      * Returns the case variants of the search text that running instances have as a correlation key or in a variable.
+     * If there are none, returns those in the variables of ended instances.
      */
     List<String> keysOfInstances() {
         List<String> subscribed = correlations.subscribed(wordSpellings(text));
-        return subscribed.isEmpty() ? correlations.variableSpellings(text, MAX_KEYS) : subscribed;
+        List<String> running = subscribed.isEmpty() ? correlations.variableSpellings(text, MAX_KEYS) : subscribed;
+        return running.isEmpty() && hasHistory() ? correlations.endedSpellings(text, MAX_KEYS) : running;
+    }
+
+    private static boolean hasHistory() {
+        return CommandContextUtil.getProcessEngineConfiguration().isDbHistoryUsed();
     }
 
     /** Returns, for each upper/lower-case variant of the search text, the first stored key that begins with it. */
     private Set<String> seek() {
-        boolean history = CommandContextUtil.getProcessEngineConfiguration().isDbHistoryUsed();
+        boolean history = hasHistory();
         Set<String> seen = new TreeSet<>(mapper.firstKeysFrom(text.toLowerCase(Locale.ROOT), history));
         String from = spellingAbove("");
         for (int seeks = 0; from != null && seeks < MAX_SEEKS; seeks++) {

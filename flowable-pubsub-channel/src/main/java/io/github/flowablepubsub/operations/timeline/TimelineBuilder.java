@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import io.github.flowablepubsub.inbox.AuditEntry;
 import io.github.flowablepubsub.inbox.InboxMessage;
+import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.inbox.WaitingInstance;
 import io.github.flowablepubsub.model.Bpmn;
 import io.github.flowablepubsub.model.definitions.Definitions;
@@ -19,6 +20,7 @@ import io.github.flowablepubsub.operations.instances.SendQuery;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.store.InstanceMapper.InstanceRow;
 import io.github.flowablepubsub.store.ProgressMapper;
+import io.github.flowablepubsub.store.ProgressMapper.Resend;
 import io.github.flowablepubsub.store.Triggered;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -100,11 +102,26 @@ final class TimelineBuilder {
     void addMessages(Collection<InboxMessage> messages, Map<Long, Triggered> triggered, TimelineWaits waits) {
         histories.forEach(
                 history -> deliveryTimes.put(history.instance().id(), new DeliveryTimes(history, messages, triggered)));
-        messages.forEach(message ->
-                add(message, waits.messageName(message), triggered.getOrDefault(message.id(), Triggered.NONE)));
+        Map<Long, Long> originals = originalsOfResends(messages);
+        messages.forEach(message -> add(
+                message,
+                waits.messageName(message),
+                originals.get(message.id()),
+                triggered.getOrDefault(message.id(), Triggered.NONE)));
     }
 
-    private void add(InboxMessage message, @Nullable String messageName, Triggered triggered) {
+    /** Leaves out an open or delivered row, whose suspicion an operator has overruled by a retry. */
+    private Map<Long, Long> originalsOfResends(Collection<InboxMessage> messages) {
+        List<Long> rows = messages.stream()
+                .filter(message -> message.state() != MessageState.DONE && message.state() != MessageState.OPEN)
+                .map(InboxMessage::id)
+                .toList();
+        return rows.isEmpty()
+                ? Map.of()
+                : session.progress().resends(rows).stream().collect(Collectors.toMap(Resend::row, Resend::original));
+    }
+
+    private void add(InboxMessage message, @Nullable String messageName, @Nullable Long resendOf, Triggered triggered) {
         Timeline.Received received = new Timeline.Received(
                 message.receivedAt().toInstant(),
                 message.id(),
@@ -114,7 +131,8 @@ final class TimelineBuilder {
                 message.state(),
                 message.reason(),
                 messageName,
-                message.duplicates());
+                message.duplicates(),
+                resendOf);
         entries.add(received);
         for (Triggered.Receiver receiver : triggered.receivers()) {
             DeliveryTimes times = deliveryTimes.get(receiver.instance());

@@ -126,7 +126,8 @@ final class TimelineWaits {
                         wait.events(),
                         wait.tenant(),
                         timers.of(wait),
-                        messages.of(wait)))
+                        messages.of(wait),
+                        wait.channels()))
                 .toList();
     }
 

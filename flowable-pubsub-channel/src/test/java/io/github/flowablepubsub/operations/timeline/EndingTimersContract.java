@@ -96,7 +96,8 @@ interface EndingTimersContract {
             EndingTimer fired = new EndingTimer(
                     next.getElementId(),
                     "The " + next.getElementId(),
-                    next.getDuedate().toInstant());
+                    next.getDuedate().toInstant(),
+                    /* overdue= */ false);
             jobs.executeJob(jobs.moveTimerToExecutableJob(next.getId()).getId());
             List<String> left =
                     waits(instance).stream().map(WaitingInstance::subscription).toList();

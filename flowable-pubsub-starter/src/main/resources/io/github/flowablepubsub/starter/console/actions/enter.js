@@ -64,7 +64,7 @@ function loadDraft({ instance, subscription }, channel, fields) {
 function askForChannel(wait, draft, notice, typed) {
   const why =
     "Several channels may bring this message. Choose the one that its publisher uses, " +
-    "because each has its own required fields and recognizes only its own duplicates.";
+    "because each has its own required fields.";
   const button = mainButton("Enter the message");
   button.disabled = true;
   const question = el("p", { tabindex: -1, autofocus: true }, why);

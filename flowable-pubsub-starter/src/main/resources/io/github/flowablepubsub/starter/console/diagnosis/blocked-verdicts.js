@@ -3,22 +3,24 @@ import { nameOf } from "../text/names.js";
 import { phrase } from "../text/phrases.js";
 import { FIX_NULL_KEY } from "./advice.js";
 import { aboutMessage } from "./message-verdicts.js";
-import { mayBring, unfinishedMessages } from "./messages.js";
+import { fits, mayBring, unfinishedMessages } from "./messages.js";
 
 /**
- * The pauses that hold a message of the order, and then those of the channels that it waits for.
+ * The pauses that hold a message of the order, then those of the channels that it waits for, and then those that hold
+ * one of its timers.
  * @param {Timeline} timeline
  * @param {Circumstances} circumstances
  * @param {Order} order
  * @returns {Facts["blockingPauses"]}
  */
 export function findBlockingPauses(timeline, { pauses, messages }, order) {
-  const { waiting, instances } = timeline;
-  /** @type {(pause: Pause, wait: Wait) => boolean} */
-  const reaches = ({ channelTenant }, wait) =>
-    !channelTenant || instances.some(({ id, tenant }) => id === wait.instance && tenant === channelTenant);
+  const { waiting, instances, heldTimers } = timeline;
+  const unfinished = unfinishedMessages(timeline);
+  /** @type {(pause: Pause, place: { instance: string }) => boolean} */
+  const reaches = ({ channelTenant }, { instance }) =>
+    !channelTenant || instances.some(({ id, tenant }) => id === instance && tenant === channelTenant);
   const holding = pauses.flatMap((pause) => {
-    const held = unfinishedMessages(timeline).find(({ row, channel }) => {
+    const held = unfinished.find(({ row, channel }) => {
       // Only a message's details name the tenant of its channel, and only the most urgent messages have theirs.
       const details = messages.find(({ id }) => id === row);
       const tenants = details ? [details.channelTenant ?? ""] : ["", ...instances.map(({ tenant }) => tenant)];
@@ -26,19 +28,35 @@ export function findBlockingPauses(timeline, { pauses, messages }, order) {
     });
     return held ? { pause, consequence: phrase`so the ${nameOf(held, order)} is not delivered` } : [];
   });
+  /**
+   * Whether a less likely channel may keep the wait's message in Pub/Sub. With `afterCorrelation` any pause does that,
+   * which matters once the message is missed.
+   * @type {(pause: Pause, wait: Wait) => boolean}
+   */
+  const mayHide = ({ channel, scope }, wait) =>
+    wait.channels.includes(channel) &&
+    (scope === "CONSUMPTION" || wait.overdue) &&
+    !unfinished.some((message) => fits(message, wait));
   const needed = waiting
-    .filter(({ optional }) => !optional)
+    .filter(({ optional, overdue }) => overdue || !optional)
     .flatMap((wait) =>
       pauses
-        .filter((pause) => mayBring(pause.channel, wait) && reaches(pause, wait))
+        .filter((pause) => (mayBring(pause.channel, wait) || mayHide(pause, wait)) && reaches(pause, wait))
         .map((pause) => ({
           pause,
-          consequence: wait.channel
-            ? `so the message ${wait.event} can't be delivered`
-            : `and may be the one that brings the message ${wait.event}`,
+          consequence:
+            wait.channel === pause.channel
+              ? `so the message ${wait.event} can't be delivered`
+              : `and may be the one that brings the message ${wait.event}`,
         })),
     );
-  return [...holding, ...needed].filter((each, _, all) => all.find(({ pause }) => pause === each.pause) === each);
+  const timed = heldTimers
+    .filter(({ cause }) => cause === "PAUSE")
+    .flatMap((timer) => pauses.filter((pause) => pause.channel === timer.channel && reaches(pause, timer)))
+    .map((pause) => ({ pause, consequence: "and may have a message for this instance" }));
+  return [...holding, ...needed, ...timed].filter(
+    (each, _, all) => all.find(({ pause }) => pause === each.pause) === each,
+  );
 }
 
 /**

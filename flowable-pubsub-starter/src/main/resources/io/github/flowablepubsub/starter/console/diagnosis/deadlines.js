@@ -7,19 +7,21 @@ import { orderOf } from "./order.js";
 
 const MAX_DEADLINES = 3;
 
-/** A conflict may be a suspected resend, so an operator must not count on it to hold the timer. */
-const MAY_HOLD_NO_TIMER = new Set(["SUBSCRIPTION_GONE", "DUPLICATE_CONFLICT"]);
-
 /**
  * @param {EndingTimer} timer
  * @param {HeldTimer[]} heldTimers
  * @param {boolean} [parked] whether a parked message may hold the timer once it is due
  */
 export function describeTimer(timer, heldTimers, parked = false) {
-  const { activity, name = activity, due } = timer;
+  const { activity, name = activity, due, overdue } = timer;
   const held = findHold(timer, heldTimers);
+  if (held) {
+    return describeHeld(held);
+  }
   const unless = parked ? ", unless a message that came in time is still parked" : "";
-  return held ? describeHeld(held) : phrase`The timer “${name}” ends this wait at ${time(due)}${unless}.`;
+  return overdue
+    ? phrase`The timer “${name}” was due at ${time(due)}. It ends this wait as soon as its job runs${unless}.`
+    : phrase`The timer “${name}” ends this wait at ${time(due)}${unless}.`;
 }
 
 /**
@@ -44,7 +46,7 @@ function describeHeld({ activity, activityName = activity, due, cause, channel, 
 }
 
 /**
- * The held timers, and the next timers of the waits whose message is parked, or may hold no timer.
+ * The timers that are due, and the next timers of the waits whose message is parked, or may hold no timer.
  * @param {Facts} facts
  */
 export function findDeadlines(facts) {
@@ -78,7 +80,8 @@ function heldUpWaits(facts) {
     );
     const channels = wait.byLookup ? [...paused, ...keyless] : keyless;
     const mayBeHeldUp = !wait.optional && channels.some((channel) => !channel || mayBring(channel, wait));
-    return heldUp.some((message) => fits(message, wait)) || mayBeHeldUp;
+    const isEnding = (wait.overdue || !wait.optional) && wait.endingTimer?.overdue;
+    return heldUp.some((message) => fits(message, wait)) || mayBeHeldUp || isEnding;
   });
 }
 
@@ -99,9 +102,9 @@ export function deadlinesOfMessage(row, timeline) {
  */
 function describeTimers(waits, timeline) {
   const { instances, waiting, heldTimers } = timeline;
-  const parked = unfinishedMessages(timeline).filter(
-    (message) => message.state === "PARKED" && !isUnreceived(message) && !MAY_HOLD_NO_TIMER.has(message.reason ?? ""),
-  );
+  const parked = unfinishedMessages(timeline)
+    .filter((message) => message.state === "PARKED" && !isUnreceived(message))
+    .filter(({ reason, resendOf }) => reason !== "SUBSCRIPTION_GONE" && resendOf === undefined);
   const hasParked = (/** @type {Wait} */ wait) => !wait.byLookup && parked.some((message) => fits(message, wait));
   const order = orderOf(instances);
   const sentences = waits

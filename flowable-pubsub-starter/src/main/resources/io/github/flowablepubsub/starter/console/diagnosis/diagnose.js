@@ -8,6 +8,7 @@ import { applyEntryRule, nameInboxMessages, SECOND_MESSAGE_RISK } from "./enteri
 import { failedJob, failedSend, lateJob } from "./job-verdicts.js";
 import {
   deliveredElsewhere,
+  describeYielding,
   discardedMessage,
   failingMessage,
   lateMessage,
@@ -114,7 +115,7 @@ export function diagnose(facts) {
     return undefined;
   }
   const { possibleCauses, rights } = facts;
-  const verdict = applyEntryRule(found, rights);
+  const verdict = applyEntryRule(found, facts);
   const otherProblems = findOtherProblems(facts, verdict.about);
   const droppedSteps = findDroppedSteps(facts);
   /** @param {OptionalAction[]} actions */
@@ -125,7 +126,7 @@ export function diagnose(facts) {
     actions: allowed(verdict.actions ?? []),
     deadlines: findDeadlines(facts),
     droppedSteps,
-    notes: notesOn(verdict, facts),
+    notes: [...describeYielding(facts, verdict.about), ...notesOn(verdict, facts)],
     possibleCauses,
     otherProblems,
     calm: verdict.calm === true && [possibleCauses, otherProblems, droppedSteps].every(({ length }) => length === 0),

@@ -16,24 +16,29 @@ const NEEDS_ROLE = "Entering it here needs a write role and flowable.pubsub.admi
  * If the inbox has any message with a wait's event and key, entering is never recommended: that message may have been
  * booked, even by an instance that is gone. Entering stays possible, because the next instalment may really be missing.
  * The rule can't see a message that retention has removed.
+ *
+ * Nor is entering recommended while a timer is due: the real message may be on its way, and an entry would come late.
  * @param {Verdict} verdict
- * @param {Rights} rights
+ * @param {Facts} facts
  * @returns {Verdict}
  */
-export function applyEntryRule(verdict, rights) {
+export function applyEntryRule(verdict, { rights, heldTimers }) {
   const { advised, actions = [] } = verdict;
   const entries = entriesOf(verdict);
   if (entries.length === 0) {
     return verdict;
   }
   const inInbox = entries.some(({ wait }) => wait.inboxMessages.length > 0);
-  const advice = inInbox
-    ? "But check the message below before you enter one, or have one sent again."
-    : "If the event has happened, you can enter the message.";
+  const timerIsDue = heldTimers.length > 0 || entries.some(({ wait }) => wait.endingTimer?.overdue);
+  const objections = [
+    inInbox && "But check the message below before you enter one, or have one sent again.",
+    timerIsDue && "A timer is due, and may go before a message that you enter now.",
+  ].filter(Boolean);
+  const advice = objections.join(" ") || "If the event has happened, you can enter the message.";
   const offered = entries.some((entry) => isAllowed(entry, rights));
   return {
     ...verdict,
-    ...(inInbox && { advised: undefined, actions: [advised, ...actions] }),
+    ...(objections.length > 0 && { advised: undefined, actions: [advised, ...actions] }),
     next: [verdict.next, " ", rights.mayEdit ? offered && advice : NEEDS_ROLE],
   };
 }

@@ -9,8 +9,10 @@ import { MIGRATE, otherLink, RESEND_IS_PARKED } from "./advice.js";
 import {
   answers,
   countMessages,
+  isConflict,
   isFailing,
   isQueued,
+  isSuspectedResend,
   isUnreceived,
   keepsKey,
   missOf,
@@ -97,10 +99,10 @@ export function lateMessage(facts) {
 }
 
 /** @param {Facts} facts */
-export function parkedMessage({ messages, order }) {
+export function parkedMessage(facts) {
   return firstParked(
-    messages.filter((message) => !repeatsDelivered(message)),
-    order,
+    facts.messages.filter((message) => !repeatsDelivered(message)),
+    facts,
   );
 }
 
@@ -108,17 +110,28 @@ export function parkedMessage({ messages, order }) {
  * A parked message that may be a copy of a delivered one.
  * @param {Facts} facts
  */
-export function parkedCopy({ messages, order }) {
-  return firstParked(messages.filter(repeatsDelivered), order);
+export function parkedCopy(facts) {
+  return firstParked(facts.messages.filter(repeatsDelivered), facts);
 }
 
 /**
  * @param {MessageDetails[]} messages
- * @param {Order} order
+ * @param {Facts} facts
+ * @returns {Verdict | undefined}
  */
-function firstParked(messages, order) {
+function firstParked(messages, { entries, order }) {
   const parked = messages.find(({ state }) => state === "PARKED");
-  return parked && aboutMessage(parked, phrase`The ${nameOf(parked, order)} has arrived, but is parked.`);
+  if (!parked) {
+    return undefined;
+  }
+  const verdict = aboutMessage(parked, phrase`The ${nameOf(parked, order)} has arrived, but is parked.`);
+  return isConflict(parked) && isSuspectedResend(entries, parked.id)
+    ? {
+        ...verdict,
+        why: phrase`The ${nameOf(parked, order)} may be a resend, and is parked.`,
+        next: "It equals another message, but may be a separate event. Its page compares them, and says what to do.",
+      }
+    : verdict;
 }
 
 /**
@@ -154,14 +167,33 @@ export function queuedMessage(facts) {
   const { cause, nextStep, blockedBy } = message.diagnosis;
   const progress = message.reason === "IN_WORK" ? "is being delivered" : "waits for its delivery";
   return {
+    about: message.id,
     why: phrase`The ${nameOf(message, order)} has arrived, and ${progress}.`,
     next: [
       phrase`It was received at ${time(message.receivedAt)}. ${sentence(cause)} ${sentence(nextStep)}`,
-      message.state === "OPEN" && describeQueue(message, facts),
+      message.state === "OPEN" && message.reason !== "YIELDING" && describeQueue(message, facts),
     ],
     advised: blockedBy !== undefined && rowLink(blockedBy, "Open the message ahead"),
     actions: [rowLink(message.id)],
   };
+}
+
+/**
+ * The messages that wait for something earlier of their instance, and so need no action of their own.
+ * @param {Facts} facts
+ * @param {Subject} [headline] what the headline is about
+ */
+export function describeYielding({ messages, order }, headline) {
+  return messages
+    .filter(({ id, state, reason }) => state === "OPEN" && reason === "YIELDING" && id !== headline)
+    .map((message) => {
+      const { blockedBy, cause, nextStep } = message.diagnosis;
+      const arrived = phrase`The ${nameOf(message, order)} has arrived too`;
+      return blockedBy === undefined
+        ? phrase`${arrived}. ${sentence(cause)} ${sentence(nextStep)}`
+        : phrase`${arrived}, and waits for ${rowLink(blockedBy, `row ${blockedBy}`)}, which is older.
+            It goes on by itself once that one is delivered, parked or discarded.`;
+    });
 }
 
 /**

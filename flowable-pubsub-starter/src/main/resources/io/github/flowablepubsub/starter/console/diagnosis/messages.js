@@ -114,8 +114,18 @@ export function unfinishedMessages({ entries, waiting }) {
  * @param {Entry[]} entries
  * @param {number} row
  */
+export function isSuspectedResend(entries, row) {
+  return entries.some((entry) => entry.kind === "RECEIVED" && entry.row === row && entry.resendOf !== undefined);
+}
+
+/**
+ * The end of the wait that a message has missed. A suspected resend has missed nothing, and must not be made up for.
+ * @param {Entry[]} entries
+ * @param {number} row
+ */
 export function missOf(entries, row) {
-  return entries.filter((entry) => entry.kind === "MISSED").find((entry) => entry.row === row);
+  const miss = entries.filter((entry) => entry.kind === "MISSED").find((entry) => entry.row === row);
+  return miss && !isSuspectedResend(entries, row) ? miss : undefined;
 }
 
 /**

@@ -5,9 +5,10 @@ import { editMessage } from "../actions/edit.js";
 import { keyText } from "../api/key-texts.js";
 import { loadTimelines } from "../api/queries.js";
 import { get, session } from "../api/requests.js";
+import { markCurrent } from "../components/age.js";
 import { el, nodes } from "../components/dom.js";
 import { advise, badge, code, stackFrames } from "../components/elements.js";
-import { fill, section } from "../components/loading.js";
+import { fill, repeat, section } from "../components/loading.js";
 import { isShort } from "../components/message-body.js";
 import { ago } from "../components/times.js";
 import { advisedAction, otherLink } from "../diagnosis/advice.js";
@@ -31,15 +32,52 @@ const POLL_MILLIS = 2000;
  * @param {Filter} parameters
  */
 export default function messageView(view, { row }) {
-  const order = section("order");
+  return draw(view, load(row));
+}
+
+/** @param {string} [row] */
+function load(row) {
+  /** @type {Promise<Timeline>} */
   const timeline = get("/messages/timeline" + query({ q: row }));
+  return { details: loadMessage(row), timeline };
+}
+
+/**
+ * @param {HTMLElement} view
+ * @param {ReturnType<typeof load>} loading
+ */
+function draw(view, loading) {
+  const { details, timeline } = loading;
+  const order = section("order");
   return Promise.all([
-    fill(view, loadMessage(row), (message) => {
+    fill(view, details, (message) => {
       followDelivery(view, message);
+      if (message.state === "WAITING") {
+        // The next drawing replaces this section, which ends the repetition.
+        repeat(order, () => redrawIfChanged(view, String(message.id), loading), POLL_MILLIS);
+      }
       return showMessage(message, timeline, order);
     }),
     fill(order, timeline, showOrder),
   ]);
+}
+
+/**
+ * Drawing an unchanged page again would reset the zoom of its diagrams. After a failure, the page shows its age.
+ * @param {HTMLElement} view
+ * @param {string} row
+ * @param {ReturnType<typeof load>} shown
+ */
+async function redrawIfChanged(view, row, shown) {
+  const loading = load(row);
+  const [before, now] = await Promise.all(
+    [shown, loading].map(({ details, timeline }) => Promise.all([details, timeline]).then(JSON.stringify, () => "")),
+  );
+  if (now && now !== before) {
+    await draw(view, loading);
+  } else if (now) {
+    markCurrent(view);
+  }
 }
 
 /**

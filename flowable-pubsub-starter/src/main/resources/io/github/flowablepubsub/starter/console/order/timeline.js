@@ -88,6 +88,7 @@ function showEntry(entry, order, entered, received) {
         ownKey(entry, order),
         ` on ${entry.channel} `,
         badge(entry.state, entry.reason),
+        entry.resendOf !== undefined && [" · may be a resend of ", rowLink(entry.resendOf, `row ${entry.resendOf}`)],
         showRepeats(entry.duplicates),
       ];
     case "DELIVERED":
