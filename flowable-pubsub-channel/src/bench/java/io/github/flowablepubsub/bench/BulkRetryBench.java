@@ -8,10 +8,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.slf4j.LoggerFactory;
 
 /**
  * How much longer the dialog of a bulk retry takes to open because it looks for messages that were sent again. Measures
- * the dialog's request with and without that search, without HTTP and rendering.
+ * the dialog's request with and without that search, without HTTP and rendering. Then it times a retry and a discard.
  */
 final class BulkRetryBench {
     private static final InboxFilter PARKED = InboxFilter.UNFINISHED.withStates(List.of(MessageState.PARKED));
@@ -47,7 +48,26 @@ final class BulkRetryBench {
                 measure(node.plugin.runtime().inbox(), kind, report);
             }
         }
-        return report.note("The median of " + ROUNDS + " rounds after " + WARM_UP + " more.");
+        return report.note("The median of " + ROUNDS + " rounds after " + WARM_UP + " more.")
+                .and(change(server));
+    }
+
+    /** Times the operations themselves. No relay runs, so the retried messages are not delivered meanwhile. */
+    private static Report change(Postgres server) throws SQLException {
+        int count = Settings.number("changed", 10_000);
+        ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.github.flowablepubsub"))
+                .setLevel(ch.qos.logback.classic.Level.WARN);
+        Db db = server.create();
+        try (Node node = ConsoleBench.start(db, "")) {
+            PubSubInboxService inbox = node.plugin.runtime().inbox();
+            InboxFilter parked = PARKED.withChannel(Models.CHANNEL);
+            insert(db, "discarded", "A-", "PARKED", count);
+            double discard = millis(() -> inbox.discardAll(parked, 0, count, "bench", "obsolete"));
+            insert(db, "retried", "B-", "PARKED", count);
+            double retry = millis(() -> inbox.retryAll(parked, "bench"));
+            return new Report(count + " parked messages without dead-letter jobs", "discard, ms", "retry, ms")
+                    .row(Math.round(discard), Math.round(retry));
+        }
     }
 
     private static void insert(Db db, String idPrefix, String keyPrefix, String state, int count) throws SQLException {

@@ -2,6 +2,7 @@ package io.github.flowablepubsub.delivery;
 
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.ChannelPolicy;
+import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.channel.RegisteredChannel;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.Lane;
@@ -10,8 +11,10 @@ import io.github.flowablepubsub.store.InboxMapper;
 import io.github.flowablepubsub.store.InboxMapper.Position;
 import io.github.flowablepubsub.store.InboxRow;
 import io.github.flowablepubsub.store.InboxSession;
+import io.github.flowablepubsub.store.Lanes;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -74,12 +77,21 @@ public final class LaneOrder {
      * change, so that the next sweep of any node finds the rows even if the operator's node has no relay. The caller
      * needs no lock, because the relay holds a row back again if necessary.
      */
-    public static void release(InboxSession session, Lane lane, RegisteredChannel channel) {
-        new LaneOrder(session, lane, channel).release();
-        Position next = session.inbox().oldest(lane, MessageState.OPEN);
-        // Update the row only under the lane's lock, or a worker that is delivering the row would fail.
-        if (next != null && !session.inbox().lockLane(lane).isEmpty()) {
-            session.inbox().schedule(next.id());
+    public static void release(InboxSession session, Collection<Lane> lanes, ChannelRegistry channels) {
+        List<Lane> known = new ArrayList<>();
+        for (Lane lane : lanes) {
+            channels.find(lane.channel()).ifPresent(channel -> {
+                new LaneOrder(session, lane, channel).release();
+                known.add(lane);
+            });
+        }
+        InboxMapper inbox = session.inbox();
+        // Update a row only under its lane's lock, or a worker that is delivering the row would fail.
+        for (Lane lane : Lanes.filter(Lanes.filter(known, inbox::unscheduledLanes), inbox::lockLanes)) {
+            Position next = inbox.oldest(lane, MessageState.OPEN);
+            if (next != null) {
+                inbox.schedule(next.id());
+            }
         }
     }
 

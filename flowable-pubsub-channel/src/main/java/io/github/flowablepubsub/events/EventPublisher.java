@@ -83,6 +83,13 @@ public final class EventPublisher {
         }
     }
 
+    /** Lets the listeners catch up if their queue is half full, so that a bulk operation does not overflow it. */
+    public void keepPace(Duration timeout) {
+        if (thread.getQueue().size() > CAPACITY / 2) {
+            flush(timeout);
+        }
+    }
+
     /** Waits, up to the timeout, until the listeners have handled all events published so far. */
     public void flush(Duration timeout) {
         try {

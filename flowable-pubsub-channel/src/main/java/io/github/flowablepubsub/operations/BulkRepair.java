@@ -2,6 +2,7 @@ package io.github.flowablepubsub.operations;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.primitives.Ints;
 import io.github.flowablepubsub.channel.ChannelRegistry;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.inbox.InboxMessage;
@@ -20,12 +21,13 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a bulk retry or discard. It works page by page, and holds only the positions of the other messages. A
+ * One call of a bulk retry or discard. It changes up to a page in one transaction, and holds only the positions of the other messages. A
  * retry starts with the message that was published first, because the relay delivers each as soon as it is open. A
  * discard starts with the newest row, because discarding an older one would release the messages held back behind it.
  * A database outage ends the call with its exception.
@@ -51,6 +53,12 @@ final class BulkRepair {
     private final List<Long> remaining = new ArrayList<>();
     private int done;
     private int others;
+    private int tried;
+    private int batchSize = PAGE;
+
+    /** The value of {@code tried} up to which each message has its own transaction, because their batch has failed. */
+    private int aloneUntil;
+
     private @Nullable Long operation;
     private @Nullable String operationKey;
     private Map<Long, String> versions = Map.of();
@@ -107,12 +115,16 @@ final class BulkRepair {
         }
         for (List<Long> page : Lists.partition(inSequence(positions), PAGE)) {
             Map<Long, InboxMessage> matching = Maps.uniqueIndex(matching(page), InboxMessage::id);
-            List<InboxMessage> messages = page.stream()
-                    .flatMap(id -> Stream.ofNullable(matching.get(id)))
-                    .toList();
-            for (InboxMessage message : messages) {
-                count(copies.contains(message.id()) ? leaveOut(message) : change(message));
+            List<InboxMessage> messages = new ArrayList<>();
+            for (long id : page) {
+                InboxMessage message = matching.get(id);
+                if (message != null && copies.contains(id)) {
+                    count(leaveOut(message));
+                } else if (message != null) {
+                    messages.add(message);
+                }
             }
+            changeAll(messages, new TimeLimit(null));
         }
         return result(cursor);
     }
@@ -170,16 +182,12 @@ final class BulkRepair {
         }
         for (List<Long> page : Lists.partition(inSequence(positions), PAGE)) {
             Map<Long, InboxMessage> matching = Maps.uniqueIndex(matching(page), InboxMessage::id);
-            for (long id : page) {
-                InboxMessage message = matching.get(id);
-                if (message == null) {
-                    count(notAsSeen(id));
-                } else if (limit.isUp()) {
-                    remaining.add(id);
-                } else {
-                    count(change(message));
-                }
-            }
+            page.stream().filter(id -> !matching.containsKey(id)).forEach(id -> count(notAsSeen(id)));
+            changeAll(
+                    page.stream()
+                            .flatMap(id -> Stream.ofNullable(matching.get(id)))
+                            .toList(),
+                    limit);
         }
         if (operationKey != null) { // an earlier copy of this call may have changed all the messages
             operation = AuditTrail.resolve(transactions, operation, operationKey, new OperatorAction(kind, actor, why));
@@ -207,8 +215,54 @@ final class BulkRepair {
     }
 
     private RepairResult notAsSeen(long id) {
-        InboxMessage now = transactions.call(session -> session.operators().message(id));
+        boolean isExample = others < InboxBulk.MAX_EXAMPLES;
+        InboxMessage now =
+                isExample ? transactions.call(session -> session.operators().message(id)) : null;
         return new NotAsSeen(id, now == null ? null : now.state());
+    }
+
+    /** Changes the messages in their sequence, until the time is up. */
+    private void changeAll(List<InboxMessage> page, TimeLimit limit) {
+        List<InboxMessage> rest = new ArrayList<>();
+        for (InboxMessage message : page) {
+            if (kind == Kind.RETRY && filter.reason() == null && Reason.named(message.reason()) == Reason.LEFTOVER) {
+                count(new RepairResult.Refused(
+                        message.id(),
+                        "It may be left over from an earlier instance. To deliver it to the new one, retry it alone, or"
+                                + " filter by the reason LEFTOVER"));
+            } else {
+                rest.add(message);
+            }
+        }
+        while (!rest.isEmpty() && !limit.isUp()) {
+            int size = Ints.min(rest.size(), batchSize, limit.roomAfter(tried));
+            List<RepairResult> results = changeLeading(rest.subList(0, size));
+            results.forEach(this::count);
+            tried += results.size();
+            rest.subList(0, results.size()).clear();
+        }
+        rest.forEach(message -> remaining.add(message.id()));
+    }
+
+    /**
+     * Changes at least the first of the messages, and returns the results. The operation's first message has its own
+     * transaction, because the other audit entries name its entry.
+     */
+    private List<RepairResult> changeLeading(List<InboxMessage> messages) {
+        if (operation != null && messages.size() > 1 && tried >= aloneUntil) {
+            Optional<List<RepairResult>> batch = repair.changeTogether(messages, nextAction());
+            List<RepairResult> results = batch.orElse(List.of());
+            if (batch.isEmpty()) {
+                aloneUntil = tried + messages.size();
+            }
+            // Among many busy messages, a large batch would lock most of its rows in vain.
+            batchSize =
+                    Math.max(2, 2 * (results.size() == messages.size() ? Math.min(batchSize, PAGE) : results.size()));
+            if (!results.isEmpty()) {
+                return results;
+            }
+        }
+        return List.of(change(messages.get(0)));
     }
 
     /**
@@ -216,12 +270,6 @@ final class BulkRepair {
      * for example because the message is no longer held back.
      */
     private RepairResult change(InboxMessage message) {
-        if (kind == Kind.RETRY && filter.reason() == null && Reason.named(message.reason()) == Reason.LEFTOVER) {
-            return new RepairResult.Refused(
-                    message.id(),
-                    "It may be left over from an earlier instance. To deliver it to the new one, retry it alone, or"
-                            + " filter by the reason LEFTOVER");
-        }
         RepairResult result = change(message.seen());
         for (int tries = 1; tries < MAX_TRIES && result instanceof NotAsSeen && filter.reason() == null; tries++) {
             List<InboxMessage> now = matching(List.of(message.id()));

@@ -5,6 +5,7 @@ import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.store.ActionMapper;
 import io.github.flowablepubsub.store.InboxSession;
 import io.github.flowablepubsub.support.Texts;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -59,8 +60,12 @@ record OperatorAction(Kind kind, String actor, @Nullable String why, String mark
 
     /** Writes the audit entry, in the transaction of the change. */
     void audit(InboxSession session, ActionMapper.Subject subject, String detail) {
-        session.actions()
-                .audit(subject, kind.name(), actor, why, Texts.storable(mark + detail, MAX_TEXT), operationKey);
+        session.actions().auditAll(List.of(entry(subject, detail)));
+    }
+
+    ActionMapper.NewEntry entry(ActionMapper.Subject subject, String detail) {
+        return new ActionMapper.NewEntry(
+                subject, kind.name(), actor, why, Texts.storable(mark + detail, MAX_TEXT), operationKey);
     }
 
     /**

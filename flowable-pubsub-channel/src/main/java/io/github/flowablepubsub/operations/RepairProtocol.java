@@ -28,6 +28,7 @@ import io.github.flowablepubsub.support.StackFrames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -128,13 +129,7 @@ record RepairProtocol(
                         RepairProtocol::isDelivered,
                         () -> "row " + seen.id());
                 if (changed != null) {
-                    committed.accept(changed);
-                    if (concernsQueue(changed)) {
-                        Stream.of(changed.before().lane(), changed.lane())
-                                .distinct()
-                                .forEach(relay);
-                    }
-                    return new Done(seen.id(), changed.state());
+                    return announce(changed, committed);
                 }
             } catch (NotDoneException e) {
                 return e.result;
@@ -143,7 +138,7 @@ record RepairProtocol(
             } catch (NotReceivingException e) {
                 return new Refused(seen.id(), String.valueOf(e.getMessage()));
             } catch (RuntimeException | Error failure) {
-                if (inBulk && DatabaseFailures.isUnavailable(failure) && !DatabaseFailures.isLockTimeout(failure)) {
+                if (inBulk && isOutage(failure)) {
                     throw failure;
                 }
                 if (!classifier.isWorthAnotherTry(failure, false) || ++races == LostRaces.MAX_TRIES) {
@@ -158,6 +153,19 @@ record RepairProtocol(
                 seen.id(),
                 "Messages of its key are being delivered, or others changed it at the same time; tried for "
                         + DurationText.of(timeout));
+    }
+
+    static boolean isOutage(Throwable failure) {
+        return DatabaseFailures.isUnavailable(failure) && !DatabaseFailures.isLockTimeout(failure);
+    }
+
+    /** Reports a committed change, and then notifies the relay. */
+    Done announce(Changed changed, Consumer<Changed> committed) {
+        committed.accept(changed);
+        if (concernsQueue(changed)) {
+            Stream.of(changed.before().lane(), changed.lane()).distinct().forEach(relay);
+        }
+        return new Done(changed.before().id(), changed.state());
     }
 
     /**
@@ -176,8 +184,8 @@ record RepairProtocol(
     private @Nullable Changed tryOnce(InboxSession session, Seen seen, boolean inLane, Work work, InstanceLocks locks) {
         InboxMessage row = asSeen(session, seen, inLane);
         Changed changed = row == null ? null : work.apply(session, row, locks);
-        if (changed != null && concernsQueue(changed)) {
-            release(session, changed.before().lane());
+        if (changed != null) {
+            release(session, List.of(changed));
         }
         return changed;
     }
@@ -186,14 +194,23 @@ record RepairProtocol(
     private boolean concernsQueue(Changed changed) {
         return changed.before().state() != MessageState.PARKED
                 || changed.state() != MessageState.DISCARDED
-                || channels.find(changed.before().channel())
-                        .filter(LaneOrder::holdsBackAcrossEvents)
-                        .isPresent();
+                || holdsBackAcrossEvents(changed.before());
     }
 
-    /** Opens the messages of a lane that a change no longer holds back. */
-    void release(InboxSession session, Lane lane) {
-        channels.find(lane.channel()).ifPresent(channel -> LaneOrder.release(session, lane, channel));
+    boolean holdsBackAcrossEvents(InboxMessage row) {
+        return channels.find(row.channel())
+                .filter(LaneOrder::holdsBackAcrossEvents)
+                .isPresent();
+    }
+
+    /** Opens the messages that these changes no longer hold back. */
+    void release(InboxSession session, List<Changed> changes) {
+        List<Lane> lanes = changes.stream()
+                .filter(this::concernsQueue)
+                .map(changed -> changed.before().lane())
+                .distinct()
+                .toList();
+        LaneOrder.release(session, lanes, channels);
     }
 
     /** Reads a row, and throws if it has changed since the operator saw it. Returns null if a lock is taken. */
@@ -262,8 +279,13 @@ record RepairProtocol(
     }
 
     static void write(InboxSession session, InboxMessage row, RowChange change, String by) {
-        if (!session.change(row, change, by)) {
-            throw notAsSeen(session, row.id());
+        write(session, Map.of(row, change), by);
+    }
+
+    static void write(InboxSession session, Map<InboxMessage, RowChange> changes, String by) {
+        InboxMessage missed = session.changeAll(changes, by);
+        if (missed != null) {
+            throw notAsSeen(session, missed.id());
         }
     }
 

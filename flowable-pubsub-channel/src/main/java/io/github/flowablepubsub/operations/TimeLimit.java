@@ -17,6 +17,16 @@ final class TimeLimit {
         this.within = within;
     }
 
+    /** Returns how many further changes fit into the time, at the pace of those so far; at least one. */
+    int roomAfter(int changes) {
+        if (within == null) {
+            return Integer.MAX_VALUE;
+        }
+        double spent = Math.max(1, running.elapsed().toMillis());
+        double total = within.toSeconds() * 1000.0 + within.toMillisPart();
+        return Math.max(1, (int) (changes * (total - spent) / spent));
+    }
+
     boolean isUp() {
         return within != null && running.elapsed().compareTo(within) >= 0;
     }

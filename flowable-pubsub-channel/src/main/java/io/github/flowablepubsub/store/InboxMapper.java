@@ -178,6 +178,15 @@ public interface InboxMapper {
      */
     List<String> lockLane(Lane lane);
 
+    /** Locks lanes like {@link #lockLane}, and returns the order keys of those that it has locked. */
+    List<String> lockLanes(ChannelId channel, @Param("many") Collection<String> orderKeys);
+
+    /** Returns the given order keys whose lane's oldest open row has no due time. */
+    List<String> unscheduledLanes(ChannelId channel, @Param("many") Collection<String> orderKeys);
+
+    /** Returns the given order keys whose lane has a waiting row. */
+    List<String> waitingLanes(ChannelId channel, @Param("many") Collection<String> orderKeys);
+
     /**
      * Reads the lane's oldest open row, by publish time and then id; null if there is none or the channel is paused.
      * Requires the lane's lock.
@@ -298,8 +307,8 @@ public interface InboxMapper {
     /** Removes the rows' {@link MatchKeys}, and the part keys of {@link KeyedMessage}. */
     int removeMatchKeys(Collection<Long> ids);
 
-    /** Removes only a row's {@link MatchKeys}. */
-    int removeWakeUpKeys(long id);
+    /** Removes only the rows' {@link MatchKeys}. */
+    int removeWakeUpKeys(Collection<Long> ids);
 
     /**
      * Finds a page of the waiting rows that a new event subscription matches, by their {@link MatchKeys}. Skips

@@ -4,12 +4,12 @@ import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.inbox.FilterVerdict;
 import io.github.flowablepubsub.inbox.InboxMessage;
 import io.github.flowablepubsub.inbox.InboxMessage.Seen;
-import io.github.flowablepubsub.inbox.Keys;
 import io.github.flowablepubsub.inbox.Lane;
 import io.github.flowablepubsub.inbox.MessageState;
 import io.github.flowablepubsub.pipelining.Pipeline;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.flowable.common.engine.impl.context.Context;
@@ -43,15 +43,15 @@ public final class InboxSession {
      * job. The session notifies no {@link ParkedListener}.
      */
     public static InboxSession of(CommandContext command) {
-        return new InboxSession(command.getSession(DbSqlSession.class), (session, row, parked) -> {}, lanes -> {});
+        return new InboxSession(command.getSession(DbSqlSession.class), (session, rows, parked) -> {}, lanes -> {});
     }
 
     /**
-     * A listener that is notified when a row enters or leaves the state {@code PARKED}, in the transaction that changes
-     * the row.
+     * A listener that is notified when rows enter or leave the state {@code PARKED}, in the transaction that changes
+     * them.
      */
     public interface ParkedListener {
-        void changed(InboxSession session, long row, boolean parked);
+        void changed(InboxSession session, List<Long> rows, boolean parked);
     }
 
     public InboxMapper inbox() {
@@ -217,10 +217,16 @@ public final class InboxSession {
             inbox().schedule(successor);
         }
         int attempts = row.attemptsAfter(change);
-        if (isFinished(change) && !row.mayHaveWaited() && row.mayHavePartKeys()) {
+        if (ChangedRows.isFinished(change) && !row.mayHaveWaited() && row.mayHavePartKeys()) {
             inbox().removeMatchKeys(List.of(row.id()));
         }
-        return change(row.seen(), row.lane(), row.eventKey(), row.mayHaveWaited(), attempts, change, null);
+        if (!updateAndWake(row.seen(), attempts, change, null)) {
+            return false;
+        }
+        ChangedRows changed = new ChangedRows();
+        changed.add(row.seen(), row.lane(), row.eventKey(), row.mayHaveWaited(), change);
+        changed.updateDependents(this);
+        return true;
     }
 
     /**
@@ -243,50 +249,41 @@ public final class InboxSession {
      * @return false if the row has changed since it was read; nothing is written then
      */
     public boolean change(InboxMessage row, RowChange change, @Nullable String by) {
-        if (change.state() != MessageState.OPEN || !FilterVerdict.mayBeRevised(row)) {
-            requireTransition(row.id(), row.state(), change.state());
-        }
-        int attempts = change.state() == MessageState.OPEN ? InboxRow.REOPENED : row.attempts();
-        String holdsBack = row.heldBack() ? null : row.eventKey();
-        return change(row.seen(), row.lane(), holdsBack, /* mayHaveWaited= */ true, attempts, change, by);
+        return changeAll(Map.of(row, change), by) == null;
     }
 
     /**
-     * Changes a row and updates what depends on it: the row's {@code MatchKeys}, the next held-back message, and the
-     * dead-letter job that represents a parked row.
+     * Writes an operator's changes. A row that others yield to must be changed alone: waking them waits for their
+     * deliveries, which may wait for another of these rows.
      *
-     * @param holdsBack the event key of the messages that the row may hold back; null if it holds back none
+     * @return null, or the first row that has changed since it was read or must be changed alone. The caller must then
+     *     roll back, unless that is the only row
      */
-    private boolean change(
-            Seen seen,
-            Lane lane,
-            @Nullable String holdsBack,
-            boolean mayHaveWaited,
-            int attempts,
-            RowChange change,
-            @Nullable String by) {
-        if (!update(seen, attempts, change, by)
-                && !(yields().releaseIfAwaited(seen.id()) && update(seen, attempts, change, by))) {
-            return false;
+    public @Nullable InboxMessage changeAll(Map<InboxMessage, RowChange> changes, @Nullable String by) {
+        ChangedRows changed = new ChangedRows();
+        for (Map.Entry<InboxMessage, RowChange> entry : changes.entrySet()) {
+            InboxMessage row = entry.getKey();
+            RowChange change = entry.getValue();
+            if (change.state() != MessageState.OPEN || !FilterVerdict.mayBeRevised(row)) {
+                requireTransition(row.id(), row.state(), change.state());
+            }
+            int attempts = change.state() == MessageState.OPEN ? InboxRow.REOPENED : row.attempts();
+            boolean updated = changes.size() == 1
+                    ? updateAndWake(row.seen(), attempts, change, by)
+                    : update(row.seen(), attempts, change, by);
+            if (!updated) {
+                return row;
+            }
+            String holdsBack = row.heldBack() ? null : row.eventKey();
+            changed.add(row.seen(), row.lane(), holdsBack, /* mayHaveWaited= */ true, change);
         }
-        if (mayHaveWaited && isFinished(change)) {
-            inbox().removeMatchKeys(List.of(seen.id()));
-        } else if (mayHaveWaited) {
-            inbox().removeWakeUpKeys(seen.id());
-        }
-        MatchKeys awaited = change.awaited();
-        if (awaited != null) {
-            inbox().addMatchKeys(seen.id(), Keys.column(awaited.key()), awaited.configurations());
-        }
-        boolean wasParked = seen.state() == MessageState.PARKED;
-        if (mayHaveWaited && !wasParked && change.state().isOutOfQueue() && holdsBack != null) {
-            openHeldBack(lane, holdsBack);
-        }
-        boolean parked = change.state() == MessageState.PARKED;
-        if (parked || wasParked) {
-            notifyParkedListener(seen.id(), parked);
-        }
-        return true;
+        changed.updateDependents(this);
+        return null;
+    }
+
+    private boolean updateAndWake(Seen seen, int attempts, RowChange change, @Nullable String by) {
+        return update(seen, attempts, change, by)
+                || (yields().releaseIfAwaited(seen.id()) && update(seen, attempts, change, by));
     }
 
     /** Fails for a row that others yield to, so that an ordinary row needs no search for them. */
@@ -314,10 +311,6 @@ public final class InboxSession {
             inbox().hold(page);
             yields().release(page);
         }
-    }
-
-    private static boolean isFinished(RowChange change) {
-        return change.state() == MessageState.DONE || change.state() == MessageState.DISCARDED;
     }
 
     /** Replaces the keys by which {@link OrderMapper#older} finds a row. */
@@ -359,8 +352,10 @@ public final class InboxSession {
         return TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begin);
     }
 
-    void notifyParkedListener(long row, boolean parked) {
-        listener.changed(this, row, parked);
+    void notifyParkedListener(List<Long> rows, boolean parked) {
+        if (!rows.isEmpty()) {
+            listener.changed(this, rows, parked);
+        }
     }
 
     static void requireTransition(long rowId, MessageState from, MessageState to) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A MyBatis language driver for statements with a collection parameter named {@code many}. An insert repeats its
  * {@code values} tuple for each element, whose properties must have the same types as in {@link NewMessage}, unless it is a
- * {@link KeyedMessage}. A query
+ * {@link KeyedMessage} or an audit entry. A query
  * repeats the placeholder {@code many} for each distinct element. This driver replaces {@code foreach}, which parses
  * all placeholders on each call and took half of the time spent on storing messages.
  */
@@ -37,7 +37,9 @@ public final class ManyValues extends XMLLanguageDriver {
 
     @Override
     public SqlSource createSqlSource(Configuration configuration, XNode script, @Nullable Class<?> parameterType) {
-        Class<?> element = parameterType == KeyedMessage.class ? parameterType : NewMessage.class;
+        Class<?> element = parameterType == KeyedMessage.class || parameterType == ActionMapper.NewEntry.class
+                ? parameterType
+                : NewMessage.class;
         BoundSql one = super.createSqlSource(configuration, script, element).getBoundSql(null);
         boolean insert = script.getName().equals("insert");
         String sql = one.getSql();

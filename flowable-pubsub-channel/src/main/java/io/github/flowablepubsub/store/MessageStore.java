@@ -201,9 +201,10 @@ public final class MessageStore {
                 .filter(message -> message.state() == MessageState.PARKED)
                 .toList());
         if (!parked.isEmpty()) {
-            session.inbox()
-                    .lockMessages(channel, parked)
-                    .forEach(row -> session.notifyParkedListener(row.id(), /* parked= */ true));
+            List<Long> rows = session.inbox().lockMessages(channel, parked).stream()
+                    .map(InboxMapper.Locked::id)
+                    .toList();
+            session.notifyParkedListener(rows, /* parked= */ true);
         }
         return result;
     }

@@ -129,6 +129,8 @@ public interface OperatorMapper {
     @Nullable
     InboxMessage message(long id);
 
+    List<InboxMessage> messages(Collection<Long> ids);
+
     /** Reads a message's body and attributes; null if there is no such row. */
     @Nullable
     InboxContent content(long id);

@@ -214,16 +214,27 @@
     </sql>
 
     <!--
-        Deletes the rows of a "table" whose ID_ is in the parameter "ids". With "in", MySQL scans a small table despite
-        any hint, and waits for every uncommitted row. The join leaves it one lookup per id.
+        Deletes the rows of a "table" whose "column", the first of its primary key, is in the parameter "ids". With "in",
+        MySQL scans a small table despite any hint, and waits for every uncommitted row. The join leaves it one lookup per
+        id. "type" is MySQL's type of the ids. The statement ends in a condition.
     -->
-    <sql id="deleteByIds">
-        delete from ${prefix}${table} where ID_ in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>
+    <sql id="deleteByKey">
+        delete from ${prefix}${table} where ${column} in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>
     </sql>
-    <sql id="deleteByIds" databaseId="mysql">
+    <sql id="deleteByKey" databaseId="mysql">
         delete ${prefix}${table}
-        from (<foreach collection="ids" item="v" separator=" union all ">select cast(#{v} as signed) ID_</foreach>) k
-            straight_join ${prefix}${table} force index (PRIMARY) on ${prefix}${table}.ID_ = k.ID_
+        from (<foreach collection="ids" item="v" separator=" union all ">select cast(#{v} as ${type}) ID_</foreach>) k
+            straight_join ${prefix}${table} force index (PRIMARY) on ${prefix}${table}.${column} = k.ID_
+    </sql>
+    <sql id="deleteByIds">
+        <include refid="pubsub.deleteByKey"><property name="column" value="ID_"/><property name="type" value="signed"/></include>
+    </sql>
+
+    <!-- The same for a table of the engine. See "hash" for the character set. -->
+    <sql id="deleteByEngineIds">
+        <include refid="pubsub.deleteByKey">
+            <property name="column" value="ID_"/><property name="type" value="char(64) character set ascii"/>
+        </include>
     </sql>
 
     <!--

@@ -246,6 +246,30 @@
 
     <select id="lockLane" resultType="string" flushCache="true"><include refid="lockLane"/></select>
 
+    <select id="lockLanes" resultType="string" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
+        select ORDER_KEY_ from <include refid="pubsub.lanesByKey"><property name="columns" value="ORDER_KEY_"/></include>
+        for update skip locked
+    </select>
+
+    <!-- These two use "order by ... limit 1" for the same reason as "rowOfLane". -->
+    <select id="unscheduledLanes" resultType="string" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
+        select ORDER_KEY_ from <include refid="pubsub.lanesByKey"><property name="columns" value="*"/></include>
+            and (select case when h.NEXT_ATTEMPT_ is null then 1 else 0 end
+                from <include refid="pubsub.openByLane"><property name="row" value="h"/></include>
+                where h.CHANNEL_KEY_ = r.CHANNEL_KEY_ and h.CHANNEL_TENANT_ID_ = r.CHANNEL_TENANT_ID_
+                    and h.STATE_ = 'OPEN' and h.ORDER_KEY_ = r.ORDER_KEY_
+                order by h.CHANNEL_KEY_, h.CHANNEL_TENANT_ID_, h.STATE_, h.ORDER_KEY_, h.PUBLISHED_AT_, h.ID_ limit 1) = 1
+    </select>
+
+    <select id="waitingLanes" resultType="string" flushCache="true" lang="io.github.flowablepubsub.store.ManyValues">
+        select ORDER_KEY_ from <include refid="pubsub.lanesByKey"><property name="columns" value="*"/></include>
+            and (select w.ID_ from <include refid="pubsub.waitingByLane"><property name="row" value="w"/></include>
+                where w.CHANNEL_KEY_ = r.CHANNEL_KEY_ and w.CHANNEL_TENANT_ID_ = r.CHANNEL_TENANT_ID_
+                    and w.STATE_ = 'WAITING' and w.ORDER_KEY_ = r.ORDER_KEY_
+                order by w.CHANNEL_KEY_, w.CHANNEL_TENANT_ID_, w.STATE_, w.ORDER_KEY_, w.EVENT_KEY_,
+                    w.PUBLISHED_AT_, w.ID_ limit 1) is not null
+    </select>
+
     <!--
         Reads an InboxRow. It is a separate statement after the lane's lock, so that it sees what the previous holder
         committed. The subqueries use "order by ... limit 1", because for "exists" PostgreSQL's generic plan scans the
@@ -474,14 +498,18 @@
         <foreach collection="configurations" item="c" separator=",">(#{id}, #{eventKey}, #{c})</foreach>
     </insert>
 
-    <delete id="removeMatchKeys">
-        delete from ${prefix}FLW_PUBSUB_MATCH_KEY where INBOX_ID_ in
-        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
-    </delete>
+    <sql id="removeMatchKeys">
+        <include refid="pubsub.deleteByKey">
+            <property name="table" value="FLW_PUBSUB_MATCH_KEY"/><property name="column" value="INBOX_ID_"/>
+            <property name="type" value="signed"/>
+        </include>
+    </sql>
+
+    <delete id="removeMatchKeys"><include refid="removeMatchKeys"/></delete>
 
     <delete id="removeWakeUpKeys">
-        delete from ${prefix}FLW_PUBSUB_MATCH_KEY
-        where INBOX_ID_ = #{id} and concat(EVENT_KEY_, '') &lt;&gt; <include refid="io.github.flowablepubsub.store.OrderMapper.part"/>
+        <include refid="removeMatchKeys"/>
+        and concat(EVENT_KEY_, '') &lt;&gt; <include refid="io.github.flowablepubsub.store.OrderMapper.part"/>
     </delete>
 
     <!--

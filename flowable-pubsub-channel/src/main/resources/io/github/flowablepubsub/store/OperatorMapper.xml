@@ -147,6 +147,11 @@
         <include refid="pubsub.select"/> <include refid="inboxMessage"/> where i.ID_ = #{id}
     </select>
 
+    <select id="messages" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
+        <include refid="pubsub.select"/> <include refid="inboxMessage"/>
+        where i.ID_ in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>
+    </select>
+
     <select id="content" resultType="io.github.flowablepubsub.inbox.InboxContent" flushCache="true">
         select PAYLOAD_, PAYLOAD_BYTES_, ATTRIBUTES_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id}
     </select>

@@ -67,7 +67,7 @@ class BulkEndTest {
     void anOutageEndsTheCallWithItsCause(String method, String sqlState) {
         SQLException outage =
                 new SQLException("outage", sqlState, sqlState.equals("08006") ? new EOFException() : null);
-        failAtTheFourthMessage(outage);
+        failAuditInserts(outage, 2);
 
         assertThatThrownBy(() -> {
                     switch (method) {
@@ -79,14 +79,14 @@ class BulkEndTest {
                 })
                 .hasStackTraceContaining("SQLException: outage");
 
-        assertThat(database.rows("PARKED")).isEqualTo(7);
-        assertThat(service.auditOperations(Long.MAX_VALUE, 1).get(0).entries()).isEqualTo(3);
+        assertThat(database.rows("PARKED")).isEqualTo(9);
+        assertThat(service.auditOperations(Long.MAX_VALUE, 1).get(0).entries()).isEqualTo(1);
     }
 
     @ParameterizedTest
     @CsvSource({"55P03, 0", "HYT00, 50200", "HY000, 1205"})
     void aLockedRowIsOnlySkipped(String sqlState, int code) {
-        failAtTheFourthMessage(new SQLException("lock timeout", sqlState, code));
+        failAuditInserts(new SQLException("lock timeout", sqlState, code), 2, 5);
 
         InboxBulk bulk = service.discardAll(PARKED, 0, 10, "erika", "obsolete");
 
@@ -166,10 +166,13 @@ class BulkEndTest {
                 .containsExactlyInAnyOrderElementsOf(ids.subList(1, 4));
     }
 
-    private void failAtTheFourthMessage(SQLException failure) {
+    /** The first insert is the first message's, and the second that of all others. If it fails, each has its own. */
+    private void failAuditInserts(SQLException failure, Integer... numbers) {
         AtomicInteger changes = new AtomicInteger();
         fault = call -> {
-            if (!call.done() && call.isStatement("insert into", "flw_pubsub_audit") && changes.incrementAndGet() == 4) {
+            if (!call.done()
+                    && call.isStatement("insert into", "flw_pubsub_audit")
+                    && List.of(numbers).contains(changes.incrementAndGet())) {
                 throw failure;
             }
         };

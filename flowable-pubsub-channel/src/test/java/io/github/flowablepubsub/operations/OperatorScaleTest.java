@@ -60,9 +60,9 @@ class OperatorScaleTest {
             Lab.eventually("some are looked at", () -> lab.database.rows("DISCARDED") > MANY / 10);
             String fresh = lab.publish("many", Models.completion("new", 1));
             lab.inbox.messageInState(fresh, "DONE");
-            assertThat(lab.database.rows("PARKED"))
-                    .as("delivered before the last is opened")
-                    .isPositive();
+            assertThat(lab.database.rows("DISCARDED"))
+                    .as("delivered before the retried messages")
+                    .isLessThan(MANY / 2);
             assertThat(lab.tasks(instance)).isEqualTo(1);
             InboxBulk done = all.orTimeout(120, TimeUnit.SECONDS).join();
             assertThat(done.done()).isEqualTo(MANY);

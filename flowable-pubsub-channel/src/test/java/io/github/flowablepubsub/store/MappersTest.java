@@ -13,6 +13,7 @@ import org.apache.ibatis.session.defaults.DefaultSqlSessionFactory;
 import org.flowable.common.engine.api.FlowableException;
 import org.flowable.engine.impl.persistence.entity.ExecutionEntityImpl;
 import org.flowable.eventsubscription.service.impl.persistence.entity.EventSubscriptionEntityImpl;
+import org.flowable.job.service.impl.persistence.entity.DeadLetterJobEntityImpl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,7 @@ class MappersTest {
         configuration.setDatabaseId(database);
         configuration.getVariables().setProperty("prefix", "");
         for (String engines : List.of(
+                DeadLetterJobEntityImpl.class.getName() + ".jobResultMap",
                 ExecutionEntityImpl.class.getName() + ".executionResultMap",
                 EventSubscriptionEntityImpl.class.getName() + ".eventSubscriptionResultMap")) {
             configuration.addResultMap(new ResultMap.Builder(configuration, engines, Object.class, List.of()).build());

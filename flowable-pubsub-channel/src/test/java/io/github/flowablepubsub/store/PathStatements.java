@@ -102,7 +102,11 @@ final class PathStatements {
             calls.put("firstInPlace, " + kind, () -> inbox.firstInPlace(lane, Backlog.EVENT));
             calls.put("oldest, open, " + kind, () -> inbox.oldest(lane, MessageState.OPEN));
             calls.put("oldest, parked, " + kind, () -> inbox.oldest(lane, MessageState.PARKED));
+            List<String> keys = List.of(lane.orderKey(), backlog.orderKeys().get(0));
+            calls.put("unscheduledLanes, " + kind, () -> inbox.unscheduledLanes(channel, keys));
+            calls.put("waitingLanes, " + kind, () -> inbox.waitingLanes(channel, keys));
         }
+        calls.put("lockLanes", () -> inbox.lockLanes(channel, backlog.orderKeys()));
         calls.put("lockLane", () -> inbox.lockLane(backlog.lane(Kind.DUE)));
         if ("postgres".equals(sql.getConfiguration().getDatabaseId())) {
             calls.put("lockLaneAndOldestOpen", () -> inbox.lockLaneAndOldestOpen(backlog.lane(Kind.DUE)));
@@ -147,7 +151,7 @@ final class PathStatements {
         calls.put("openFrom, busy", () -> inbox.openFrom(busy, BATCH));
         calls.put("hold", () -> inbox.hold(backlog.ids(Kind.BUSY)));
         calls.put("addMatchKeys", () -> inbox.addMatchKeys(seen.id(), Backlog.EVENT, List.of("new")));
-        calls.put("removeWakeUpKeys", () -> inbox.removeWakeUpKeys(backlog.id(Kind.EARLY)));
+        calls.put("removeWakeUpKeys", () -> inbox.removeWakeUpKeys(backlog.ids(Kind.EARLY)));
         calls.put("removeMatchKeys", () -> inbox.removeMatchKeys(List.of(backlog.id(Kind.EARLY))));
     }
 

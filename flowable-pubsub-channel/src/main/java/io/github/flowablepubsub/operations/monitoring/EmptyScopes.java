@@ -160,7 +160,8 @@ public final class EmptyScopes {
                 String place = scope.isProcessInstanceType() ? "the process" : "sub-process " + scope.getActivityId();
                 planEnd(scope);
                 session.actions()
-                        .audit(ActionMapper.Subject.of(new ChannelId("", ""), id), ACTION, ACTOR, null, place, null);
+                        .auditAll(List.of(new ActionMapper.NewEntry(
+                                ActionMapper.Subject.of(new ChannelId("", ""), id), ACTION, ACTOR, null, place, null)));
                 AfterCommit.run(() -> log.info("Scope without a token ended (instance {}): {}", id, place));
             }
         }
