@@ -1,8 +1,5 @@
 package io.github.flowablepubsub.modelcheck;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +31,7 @@ record Steps(Map<String, Step> byKey, List<String> starts) {
 
     static Steps of(Process process, List<FlowNode> nodes) {
         Interrupters interrupters = new Interrupters(process, nodes);
+        Set<FlowNode> leadToWork = TokenPaths.leadingTo(Steps::works, nodes, Steps::withoutWait);
         Map<String, Step> byKey = new LinkedHashMap<>();
         for (FlowNode node : nodes) {
             String id = node.getId();
@@ -43,7 +41,7 @@ record Steps(Map<String, Step> byKey, List<String> starts) {
                         node instanceof Activity activity && activity.getLoopCharacteristics() != null
                                 ? interrupters.during(node)
                                 : interrupters.around(node);
-                byKey.put(entry(node), new Step(id, List.of(id), false, leadsToWork(List.of(node)), null, events));
+                byKey.put(entry(node), new Step(id, List.of(id), false, leadToWork.contains(node), null, events));
             }
             boolean sends = node instanceof SendEventServiceTask task && !task.isSendSynchronously();
             String called = node instanceof CallActivity call ? call.getCalledElement() : null;
@@ -63,7 +61,7 @@ record Steps(Map<String, Step> byKey, List<String> starts) {
                                 id,
                                 onward(node),
                                 false,
-                                leadsToWork(successors(node)),
+                                successors(node).stream().anyMatch(leadToWork::contains),
                                 null,
                                 interrupters.around(node)));
             }
@@ -111,20 +109,12 @@ record Steps(Map<String, Step> byKey, List<String> starts) {
                         && !end.getEventDefinitions().stream().allMatch(TerminateEventDefinition.class::isInstance));
     }
 
-    /** Returns whether a token that enters one of the nodes does work before it waits or ends. */
-    private static boolean leadsToWork(List<FlowNode> nodes) {
-        Set<FlowNode> seen = new HashSet<>(nodes);
-        Deque<FlowNode> open = new ArrayDeque<>(nodes);
-        while (!open.isEmpty()) {
-            FlowNode node = open.remove();
-            if (works(node)) {
-                return true;
-            } else if (!TokenPaths.isWaitState(node)) {
-                List<FlowNode> next = node instanceof SubProcess scope ? TokenPaths.starts(scope) : successors(node);
-                next.stream().filter(seen::add).forEach(open::add);
-            }
+    /** Returns the nodes to which a token that enters the node goes on without a wait. */
+    private static List<FlowNode> withoutWait(FlowNode node) {
+        if (TokenPaths.isWaitState(node)) {
+            return List.of();
         }
-        return false;
+        return node instanceof SubProcess scope ? TokenPaths.starts(scope) : successors(node);
     }
 
     private static boolean works(FlowNode node) {

@@ -29,12 +29,17 @@ final class TerminatedBranches {
 
     private final Map<FlowNode, FlowNode> endEvents = new HashMap<>();
 
-    private TerminatedBranches() {}
+    /** The elements that lead to such an end event. Branches without one need no search. */
+    private final Set<FlowNode> mayEnd;
+
+    private TerminatedBranches(List<FlowNode> nodes) {
+        mayEnd = TokenPaths.leadingTo(TerminatedBranches::endsOthers, nodes, TokenPaths::following);
+    }
 
     /** Returns one such end event for each of these elements. */
     static Map<FlowNode, FlowNode> find(Process process, List<FlowNode> nodes) {
-        TerminatedBranches search = new TerminatedBranches();
-        if (nodes.stream().anyMatch(TerminatedBranches::endsOthers)) {
+        TerminatedBranches search = new TerminatedBranches(nodes);
+        if (!search.mayEnd.isEmpty()) {
             nodes.forEach(node -> search.addBranchesOf(node, process));
         }
         return search.endEvents;
@@ -79,6 +84,9 @@ final class TerminatedBranches {
 
     /** Adds branches that run beside others, up to the joins at which they wait for each other. */
     private void addRace(FlowNode fork, List<FlowNode> some, List<FlowNode> others) {
+        if (Stream.concat(some.stream(), others.stream()).noneMatch(mayEnd::contains)) {
+            return;
+        }
         Set<FlowNode> common = reach(some, fork::equals);
         common.retainAll(reach(others, fork::equals));
         Predicate<FlowNode> stop = node -> node.equals(fork) || (TokenPaths.isJoin(node) && common.contains(node));
@@ -90,8 +98,10 @@ final class TerminatedBranches {
 
     /** Adds a branch that several tokens take at once. */
     private void addRepeated(FlowNode fork, List<FlowNode> branch) {
-        Set<FlowNode> passed = reach(branch, fork::equals);
-        add(fork, passed, passed);
+        if (branch.stream().anyMatch(mayEnd::contains)) {
+            Set<FlowNode> passed = reach(branch, fork::equals);
+            add(fork, passed, passed);
+        }
     }
 
     private void add(FlowNode fork, Set<FlowNode> branch, Set<FlowNode> others) {

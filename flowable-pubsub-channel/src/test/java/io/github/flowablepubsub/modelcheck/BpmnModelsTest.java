@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.flowablepubsub.model.Receiver;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.flowable.bpmn.model.EndEvent;
 import org.flowable.bpmn.model.EventDefinition;
 import org.flowable.bpmn.model.FlowNode;
 import org.flowable.bpmn.model.IntermediateCatchEvent;
@@ -13,7 +15,11 @@ import org.flowable.bpmn.model.ParallelGateway;
 import org.flowable.bpmn.model.Process;
 import org.flowable.bpmn.model.SequenceFlow;
 import org.flowable.bpmn.model.StartEvent;
+import org.flowable.bpmn.model.TerminateEventDefinition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the analysis of BPMN models. The models are built in Java, because they are too large to deploy quickly, or
@@ -68,6 +74,33 @@ public class BpmnModelsTest {
         }
 
         assertThat(model().competingWaits()).hasSize(199);
+    }
+
+    @ParameterizedTest
+    @Tag("flat-cost")
+    @ValueSource(booleans = {false, true})
+    void aLongProcessIsNotWalkedOnceForEachAsynchronousStepOrFork(boolean forks) {
+        AtomicInteger visits = new AtomicInteger();
+        FlowNode last = add("start", new StartEvent(), null);
+        add("cancelled", new EndEvent(), last).addEventDefinition(new TerminateEventDefinition());
+        for (int i = 0; i < 500; i++) {
+            last = add("task" + i, new ManualTask(), last);
+            last.setAsynchronous(!forks);
+            if (forks) {
+                add("branch" + i, new ManualTask(), last);
+            }
+        }
+        ManualTask counting = new ManualTask() {
+            @Override
+            public List<SequenceFlow> getOutgoingFlows() {
+                visits.incrementAndGet();
+                return super.getOutgoingFlows();
+            }
+        };
+        add("last", counting, last);
+
+        assertThat(model().steps().byKey()).containsKey("last");
+        assertThat(visits).hasValueLessThan(100);
     }
 
     private Model model() {
