@@ -498,11 +498,18 @@
         <foreach collection="configurations" item="c" separator=",">(#{id}, #{eventKey}, #{c})</foreach>
     </insert>
 
+    <!-- Without statistics, PostgreSQL scans the table for a list of ids. The subquery leaves it one lookup per id. -->
     <sql id="removeMatchKeys">
-        <include refid="pubsub.deleteByKey">
-            <property name="table" value="FLW_PUBSUB_MATCH_KEY"/><property name="column" value="INBOX_ID_"/>
-            <property name="type" value="signed"/>
-        </include>
+        <choose><when test="_databaseId == 'postgres' and ids.size() > 1">
+            delete from ${prefix}FLW_PUBSUB_MATCH_KEY where ctid = any(array(
+                select r.ctid from unnest(array[<foreach collection="ids" item="v" separator=",">#{v}</foreach>]) k (ID_)
+                cross join lateral (select ctid from ${prefix}FLW_PUBSUB_MATCH_KEY where INBOX_ID_ = k.ID_ offset 0) r))
+        </when><otherwise>
+            <include refid="pubsub.deleteByKey">
+                <property name="table" value="FLW_PUBSUB_MATCH_KEY"/><property name="column" value="INBOX_ID_"/>
+                <property name="type" value="signed"/>
+            </include>
+        </otherwise></choose>
     </sql>
 
     <delete id="removeMatchKeys"><include refid="removeMatchKeys"/></delete>

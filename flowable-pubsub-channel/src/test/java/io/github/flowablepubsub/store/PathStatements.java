@@ -152,6 +152,7 @@ final class PathStatements {
         calls.put("hold", () -> inbox.hold(backlog.ids(Kind.BUSY)));
         calls.put("addMatchKeys", () -> inbox.addMatchKeys(seen.id(), Backlog.EVENT, List.of("new")));
         calls.put("removeWakeUpKeys", () -> inbox.removeWakeUpKeys(backlog.ids(Kind.EARLY)));
+        calls.put("removeMatchKeys, many", () -> inbox.removeMatchKeys(backlog.ids(Kind.EARLY)));
         calls.put("removeMatchKeys", () -> inbox.removeMatchKeys(List.of(backlog.id(Kind.EARLY))));
     }
 
