@@ -53,7 +53,7 @@ final class BulkRetryBench {
     }
 
     /** Times the operations themselves. No relay runs, so the retried messages are not delivered meanwhile. */
-    private static Report change(Postgres server) throws SQLException {
+    private static Report change(Postgres server) throws Exception {
         int count = Settings.number("changed", 10_000);
         ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.github.flowablepubsub"))
                 .setLevel(ch.qos.logback.classic.Level.WARN);
