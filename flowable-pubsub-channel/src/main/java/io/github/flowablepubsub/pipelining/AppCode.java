@@ -27,7 +27,7 @@ final class AppCode {
                     && Objects.equals(
                             type.getProtectionDomain().getCodeSource(),
                             AppCode.class.getProtectionDomain().getCodeSource());
-            return !ofPlugin && !type.getName().startsWith("org.flowable.");
+            return !ofPlugin && !isOfFlowable(type);
         }
     };
 
@@ -35,6 +35,14 @@ final class AppCode {
 
     static boolean is(@Nullable Object code) {
         return code != null && OF_APP.get(code.getClass());
+    }
+
+    static boolean isOfPlugin(Class<?> type) {
+        return !OF_APP.get(type) && !isOfFlowable(type);
+    }
+
+    private static boolean isOfFlowable(Class<?> type) {
+        return type.getName().startsWith("org.flowable.");
     }
 
     static boolean isAmong(@Nullable Collection<?> all) {

@@ -13,7 +13,7 @@ import org.apache.ibatis.transaction.Transaction;
  * Runs several statements in one round trip. The driver does not say which of them has failed, and drops the results of
  * those before it. So a batch has a savepoint, which lets its caller undo it and run the statements one by one.
  */
-record Batches(Configuration configuration, Transaction transaction, HotBatches hot) {
+record Batches(Configuration configuration, Transaction transaction) {
 
     private static final String SET = "savepoint FLW_PUBSUB_BATCH";
     private static final String RELEASE = "release " + SET;
@@ -38,9 +38,6 @@ record Batches(Configuration configuration, Transaction transaction, HotBatches 
         }
         String text = (savepoint < statements.size() ? joined.add(RELEASE) : joined).toString();
         try (PreparedStatement batch = transaction.getConnection().prepareStatement(text)) {
-            if (statements.size() > 1 && !hot.admit(text)) {
-                batch.setPoolable(false);
-            }
             Integer timeout = configuration.getDefaultStatementTimeout();
             if (timeout != null) {
                 batch.setQueryTimeout(timeout);

@@ -1,5 +1,6 @@
 package io.github.flowablepubsub.pipelining;
 
+import io.github.flowablepubsub.support.Causes;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ final class DeferredWrites {
 
     private static final int MAX_PARAMETERS = 10_000;
     private static final int MAX_BYTES = 1024 * 1024;
+
+    /** Each batch is a subtransaction. A transaction with more than 64 slows down all queries of the server. */
+    private static final int MAX_BATCHES = 32;
 
     /**
      * A write that its caller takes for done.
@@ -50,6 +54,7 @@ final class DeferredWrites {
     private @Nullable DbSqlSessionFactory flush;
 
     private @Nullable Deferral deferral;
+    private int sentBatches;
 
     DeferredWrites(Batches batches, BulkInserts inserts) {
         this.inserts = inserts;
@@ -71,7 +76,13 @@ final class DeferredWrites {
     }
 
     void deferring(String statement, Runnable work) {
-        deferral = new Deferral(statement, work);
+        deferral = new Deferral(statement, () -> {
+            try {
+                work.run();
+            } catch (RuntimeException e) {
+                throw Causes.unlogged(e);
+            }
+        });
         try {
             work.run();
         } finally {
@@ -85,9 +96,13 @@ final class DeferredWrites {
         if ((flush == null && redo == null) || !BoundStatement.canJoinOthers(mapped)) {
             return false;
         }
+        BoundStatement statement = inserts.bind(mapped, parameter);
+        if (statement.text().contains(";")) {
+            return false; // the application's text may hold several statements, which would shift the counts
+        }
         deferral = null;
         Entity guarded = parameter instanceof Entity entity && isGuarded(mapped, entity) ? entity : null;
-        pending.add(new Write(inserts.bind(mapped, parameter), guarded, redo));
+        pending.add(new Write(statement, guarded, redo));
         return true;
     }
 
@@ -132,17 +147,18 @@ final class DeferredWrites {
     }
 
     private void sendTogether(List<Write> writes) {
-        if (writes.size() == 1) {
-            sendAlone(writes.get(0));
+        if (writes.size() == 1 || sentBatches == MAX_BATCHES) {
+            writes.forEach(this::sendAlone);
             return;
         }
+        sentBatches++;
         int[] counts;
         try {
             counts = batches.run(
                     writes.stream().map(Write::statement).toList(), 0, results -> counts(results, writes.size()));
         } catch (SQLException e) {
             if (!batches.undo()) {
-                throw failure(writes.get(0).statement(), e);
+                throw failure(writes.get(0), e);
             }
             writes.forEach(this::sendAlone);
             return;
@@ -169,19 +185,22 @@ final class DeferredWrites {
         try {
             write.check(batches.run(List.of(write.statement()), 1, PreparedStatement::getUpdateCount));
         } catch (SQLException e) {
-            throw failure(write.statement(), e);
+            throw failure(write, e);
         }
     }
 
     /** Returns the exception of MyBatis' own session, which names the statement. */
-    private static RuntimeException failure(BoundStatement statement, Exception cause) {
+    private static RuntimeException failure(Write write, Exception cause) {
+        BoundStatement statement = write.statement();
         try {
             ErrorContext.instance()
                     .resource(statement.mapped().getResource())
                     .activity("setting parameters")
                     .object(statement.mapped().getParameterMap().getId())
                     .sql(statement.text());
-            return ExceptionFactory.wrapException("Error updating database.  Cause: " + cause, cause);
+            RuntimeException failure =
+                    ExceptionFactory.wrapException("Error updating database.  Cause: " + cause, cause);
+            return write.redo() == null ? failure : Causes.unlogged(failure);
         } finally {
             ErrorContext.instance().reset();
         }

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class Pipeline {
 
+    /** The class that a stack trace shows instead of Flowable's session, if a write of a flush was deferred. */
+    public static final String FLUSH_CLASS = DeferredWrites.class.getName();
+
     private static final String ATTRIBUTE = Pipeline.class.getName();
     private static final Pipeline OFF = new Pipeline(null);
 
@@ -36,7 +39,7 @@ public final class Pipeline {
     public void joinTo(CommandContext command) {
         if (executor != null) {
             command.addAttribute(ATTRIBUTE, this);
-            executor.prefetch.expect(List.of());
+            forgetReads();
             FlushListener.addTo(command, executor.writes);
         }
     }
@@ -46,6 +49,11 @@ public final class Pipeline {
         if (executor != null) {
             executor.prefetch.expect(reads.get());
         }
+    }
+
+    /** Drops what was read early, because a row may change before Flowable asks for it. */
+    public void forgetReads() {
+        expect(List::of);
     }
 
     /**

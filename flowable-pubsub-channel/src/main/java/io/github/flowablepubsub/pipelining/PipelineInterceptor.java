@@ -15,7 +15,6 @@ import org.flowable.common.engine.impl.interceptor.CommandContext;
 public final class PipelineInterceptor implements Interceptor {
 
     private final Configuration configuration;
-    private final HotBatches hot = new HotBatches();
     private final BulkInserts inserts = new BulkInserts();
 
     private PipelineInterceptor(Configuration configuration) {
@@ -39,12 +38,12 @@ public final class PipelineInterceptor implements Interceptor {
         if (context == null
                 || !(context.getCommand() instanceof PipelinedCommand command && command.isPipelined())
                 || Pipeline.of(context).isOn()
-                // The application's interceptors expect to see, and perhaps to change, each statement.
-                || AppCode.isAmong(configuration.getInterceptors())
+                // Other interceptors, also Flowable's own, expect to see, and perhaps to change, each statement.
+                || !configuration.getInterceptors().stream().allMatch(each -> AppCode.isOfPlugin(each.getClass()))
                 || configuration.getDefaultExecutorType() != ExecutorType.SIMPLE) {
             return target;
         }
-        PipelinedExecutor executor = new PipelinedExecutor(configuration, plain.getTransaction(), hot, inserts);
+        PipelinedExecutor executor = new PipelinedExecutor(configuration, plain.getTransaction(), inserts);
         new Pipeline(executor).joinTo(context);
         return configuration.isCacheEnabled() ? new CachingExecutor(executor) : executor;
     }

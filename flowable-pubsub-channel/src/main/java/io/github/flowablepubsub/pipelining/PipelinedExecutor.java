@@ -22,9 +22,9 @@ final class PipelinedExecutor extends SimpleExecutor {
     final DeferredWrites writes;
     final Prefetch prefetch;
 
-    PipelinedExecutor(Configuration configuration, Transaction transaction, HotBatches hot, BulkInserts inserts) {
+    PipelinedExecutor(Configuration configuration, Transaction transaction, BulkInserts inserts) {
         super(configuration, transaction);
-        Batches batches = new Batches(configuration, transaction, hot);
+        Batches batches = new Batches(configuration, transaction);
         this.writes = new DeferredWrites(batches, inserts);
         this.prefetch = new Prefetch(configuration, batches, this);
     }

@@ -8,7 +8,7 @@
  *   <li>{@code DeferredWrites} sends a flush, which {@code FlushListener} delimits. {@code BulkInserts} keeps its costliest SQL.
  *   <li>{@code Prefetch} sends reads early, and {@code TriggerReads} knows which ones a trigger will make.
  *   <li>{@code AppCode} tells where the application could see a difference.
- *   <li>{@code Batches} runs the joined statements, and {@code HotBatches} limits how many the driver keeps.
+ *   <li>{@code Batches} runs the joined statements.
  * </ul>
  */
 @NullMarked

@@ -1,6 +1,7 @@
 package io.github.flowablepubsub.store;
 
 import io.github.flowablepubsub.Internal;
+import io.github.flowablepubsub.pipelining.Pipeline;
 import io.github.flowablepubsub.support.Causes;
 import java.sql.SQLTimeoutException;
 import java.util.List;
@@ -68,6 +69,6 @@ public final class ExceededLimits {
                         .noneMatch(caller -> caller.startsWith(PLUGIN));
             }
         }
-        return !innermostFirst.contains(DbSqlSession.class.getName());
+        return !innermostFirst.contains(DbSqlSession.class.getName()) && !innermostFirst.contains(Pipeline.FLUSH_CLASS);
     }
 }

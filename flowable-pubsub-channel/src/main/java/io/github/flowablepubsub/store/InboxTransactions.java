@@ -272,13 +272,8 @@ public final class InboxTransactions {
         }
         try {
             return work.apply(new InboxSession(session, listener, relay));
-        } catch (FlowableException e) {
-            throw e;
         } catch (RuntimeException e) {
-            // Keep the engine from logging the failure as an error with a stack trace. Our callers classify and log it.
-            FlowableException quiet = new FlowableException(String.valueOf(e.getMessage()), e);
-            quiet.setLogged(false);
-            throw quiet;
+            throw Causes.unlogged(e);
         }
     }
 

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.flowable.common.engine.api.FlowableException;
 import org.jspecify.annotations.Nullable;
 
 /** Walks the cause chain of a failure, because Flowable, MyBatis and Spring each wrap the original exception. */
@@ -37,6 +38,16 @@ public final class Causes {
             }
             follow(failure.getCause(), links);
         }
+    }
+
+    /** Wraps a failure that the plugin classifies and logs itself, so that the engine does not log it as an error. */
+    public static FlowableException unlogged(RuntimeException failure) {
+        if (failure instanceof FlowableException ofEngine) {
+            return ofEngine;
+        }
+        FlowableException quiet = new FlowableException(String.valueOf(failure.getMessage()), failure);
+        quiet.setLogged(false);
+        return quiet;
     }
 
     public static Throwable root(Throwable failure) {

@@ -235,7 +235,7 @@ public final class InstanceLocks implements AutoCloseable {
     private boolean lockRoots(SortedSet<String> roots) {
         roots.removeAll(locked);
         if (!roots.isEmpty()) {
-            Pipeline.current().expect(List::of); // what was read before this lock may be stale
+            Pipeline.current().forgetReads(); // what was read before this lock may be stale
             lock(List.copyOf(roots));
         }
         boolean outdated = searchOutdated;

@@ -9,6 +9,7 @@ import io.github.flowablepubsub.delivery.correlation.ReceiverSearch.Found;
 import io.github.flowablepubsub.inbox.ErrorText;
 import io.github.flowablepubsub.inbox.Incoming;
 import io.github.flowablepubsub.inbox.Reason;
+import io.github.flowablepubsub.pipelining.Pipeline;
 import java.time.OffsetDateTime;
 import java.util.List;
 import org.flowable.common.engine.api.FlowableException;
@@ -48,6 +49,7 @@ final class SubscriptionCorrelation implements Correlation {
         Incoming message = pending.parsed().incoming();
         if (found.rejection() == null && channel.config().claimCheckDelegateExpression() != null) {
             beforeDelivery.run();
+            Pipeline.current().forgetReads(); // the claim check is the application's code, and may take long
             long changes = definitions.changes();
             ReadResult withBody = pending.parsed().resultWithBody();
             locks.beginSearch(channel.id(), message);
