@@ -31,12 +31,15 @@ import org.apache.ibatis.builder.StaticSqlSource;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.mapping.SqlCommandType;
 import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.SqlSession;
 import org.flowable.common.engine.api.delegate.event.AbstractFlowableEventListener;
 import org.flowable.common.engine.api.delegate.event.FlowableEngineEventType;
 import org.flowable.common.engine.api.delegate.event.FlowableEvent;
 import org.flowable.common.engine.impl.cfg.TransactionState;
 import org.flowable.common.engine.impl.context.Context;
 import org.flowable.common.engine.impl.interceptor.CommandContext;
+import org.flowable.common.engine.impl.interceptor.Session;
+import org.flowable.common.engine.impl.persistence.entity.PropertyEntity;
 import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.engine.impl.util.CommandContextUtil;
@@ -415,5 +418,55 @@ class PipeliningTest {
         List<String> writers = lab.database.strings("select xmin from ACT_RU_VARIABLE where NAME_ like 'item%'");
         assertThat(writers).hasSize(70);
         assertThat(writers.stream().distinct().count()).isBetween(2L, 63L);
+    }
+
+    @Test
+    void aSessionOfTheAppGetsRealCountsWhenItIsFlushed() {
+        lab.startOrder("working", "session");
+        List<Integer> counts = new CopyOnWriteArrayList<>();
+        Session own = new Session() {
+            @Override
+            public void flush() {
+                counts.add(deleteNothing());
+            }
+
+            @Override
+            public void close() {}
+        };
+        step = () -> Context.getCommandContext().getSessions().put(own.getClass(), own);
+
+        lab.complete("orders", "session", "DONE");
+
+        assertThat(counts).containsExactly(0);
+    }
+
+    private static int deleteNothing() {
+        return CommandContextUtil.getDbSqlSession().getSqlSession().delete("deleteByteArrayNoRevisionCheck", "none");
+    }
+
+    @Test
+    void aPrefetchedRowIsUsedOnlyUntilItMayHaveChanged() {
+        lab.startOrder("working", "stale");
+        List<String> read = new CopyOnWriteArrayList<>();
+        step = () -> {
+            read.add(readAfterChange("unnoticed", true, () -> {}));
+            read.add(readAfterChange("touched", false, () -> {}));
+            read.add(readAfterChange("written", true, PipeliningTest::deleteNothing));
+        };
+
+        lab.complete("orders", "stale", "DONE");
+
+        assertThat(read).containsExactly("old", "new", "new");
+    }
+
+    /** Prefetches a property, changes it behind MyBatis' back, and reads it. */
+    private static String readAfterChange(String name, boolean untouched, Runnable meanwhile) {
+        SqlSession sql = CommandContextUtil.getDbSqlSession().getSqlSession();
+        lab.database.update("insert into ACT_GE_PROPERTY values ('" + name + "', 'old', 1)");
+        Pipeline.current().expect(() -> List.of(new ExpectedRead("selectProperty", name, () -> untouched)));
+        sql.selectOne("selectProperty", "before " + name);
+        lab.database.update("update ACT_GE_PROPERTY set VALUE_ = 'new' where NAME_ = '" + name + "'");
+        meanwhile.run();
+        return sql.<PropertyEntity>selectOne("selectProperty", name).getValue();
     }
 }
