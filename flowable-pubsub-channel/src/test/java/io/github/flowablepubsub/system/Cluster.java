@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.pubsub.v1.Encoding;
 import io.github.flowablepubsub.engine.FastHeartbeat;
 import io.github.flowablepubsub.engine.PubSubSettings;
+import io.github.flowablepubsub.lab.Host;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.modelcheck.ModelCheckMode;
@@ -91,11 +92,20 @@ final class Cluster implements AutoCloseable {
             engine.setDataSource(pool);
             EventRegistryEngineConfiguration events = new StandaloneEventRegistryEngineConfiguration();
             events.setFallbackToDefaultTenant(true);
-            events.setBeans(Map.of(LookupModel.BEAN, new LookupModel(engine.getRuntimeService(), application)));
+            Map<Object, Object> beans = Map.of(
+                    LookupModel.BEAN,
+                    new LookupModel(application),
+                    Receiver.STEP_BEAN,
+                    application,
+                    StepGate.BEAN,
+                    gate,
+                    Host.KEEP_EXECUTOR_CONFIGURATION,
+                    true);
+            events.setBeans(beans);
             engine.setFallbackToDefaultTenant(true);
             engine.setEventRegistryConfigurator(
                     new EventRegistryEngineConfigurator().setEventEngineConfiguration(events));
-            engine.setBeans(Map.of(Receiver.STEP_BEAN, application, StepGate.BEAN, gate));
+            engine.setBeans(beans);
             // The default generator takes a second connection in the middle of a transaction, which a full pool can't
             // give.
             engine.setIdGenerator(new StrongUuidGenerator());

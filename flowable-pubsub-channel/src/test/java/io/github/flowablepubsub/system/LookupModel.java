@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.flowable.engine.RuntimeService;
+import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.engine.runtime.Execution;
 import org.flowable.engine.runtime.ExecutionQuery;
 import org.flowable.engine.runtime.ProcessInstanceBuilder;
@@ -28,11 +29,9 @@ final class LookupModel implements ReceiverLookup {
     private static final String STARTED = "lookup-started";
     private static final String WAITING = "lookup-waiting-";
 
-    private final RuntimeService runtime;
     private final Application application;
 
-    LookupModel(RuntimeService runtime, Application application) {
-        this.runtime = runtime;
+    LookupModel(Application application) {
         this.application = application;
     }
 
@@ -91,19 +90,20 @@ final class LookupModel implements ReceiverLookup {
     /** Passes the label through a list. The step gets it only if each call sees the earlier ones, and no copy is saved. */
     private void trigger(Execution task, ReceivedMessage message) {
         List<String> labels = new ArrayList<>(List.of(field(message, "label")));
-        runtime.removeVariableLocal(task.getId(), "labels");
-        runtime.setVariableLocal(task.getId(), "labels", labels);
+        runtime().removeVariableLocal(task.getId(), "labels");
+        runtime().setVariableLocal(task.getId(), "labels", labels);
         labels.set(0, "masked");
-        runtime.getVariableLocal(task.getId(), "labels", List.class).clear();
+        runtime().getVariableLocal(task.getId(), "labels", List.class).clear();
         Map<String, Object> variables = new HashMap<>(variables(message));
         variables.put(
                 "label",
-                runtime.getVariableLocal(task.getId(), "labels", List.class).get(0));
-        runtime.trigger(task.getId(), Map.of(), variables);
+                runtime().getVariableLocal(task.getId(), "labels", List.class).get(0));
+        runtime().trigger(task.getId(), Map.of(), variables);
     }
 
     private void start(ReceivedMessage message) {
-        ProcessInstanceBuilder builder = runtime.createProcessInstanceBuilder()
+        ProcessInstanceBuilder builder = runtime()
+                .createProcessInstanceBuilder()
                 .processDefinitionKey(STARTED)
                 .transientVariables(variables(message));
         if (!message.tenantId().isEmpty()) {
@@ -113,14 +113,16 @@ final class LookupModel implements ReceiverLookup {
     }
 
     private Optional<Execution> waiting(Receiver receiver, ReceivedMessage message) {
-        ExecutionQuery branches = runtime.createExecutionQuery()
+        ExecutionQuery branches = runtime()
+                .createExecutionQuery()
                 .processInstanceBusinessKey(receiver.name(), true)
                 .variableValueEquals("order", field(message, "order"));
         if (!message.tenantId().isEmpty()) {
             branches.executionTenantId(message.tenantId());
         }
         return Optional.ofNullable(branches.singleResult())
-                .map(branch -> runtime.createExecutionQuery()
+                .map(branch -> runtime()
+                        .createExecutionQuery()
                         .parentId(branch.getId())
                         .activityId("wait")
                         .singleResult())
@@ -136,5 +138,10 @@ final class LookupModel implements ReceiverLookup {
 
     private static String field(ReceivedMessage message, String name) {
         return (String) Objects.requireNonNull(message.fields().get(name), name);
+    }
+
+    /** Asks the running command, because a host may build another engine than the one that the test has configured. */
+    private static RuntimeService runtime() {
+        return CommandContextUtil.getProcessEngineConfiguration().getRuntimeService();
     }
 }
