@@ -46,6 +46,10 @@ public final class CauseTexts {
     /** Matches the masked parts of one number, time or list. */
     private static final Pattern JOINED = Pattern.compile("#(?:[.,:+ ]++#)++");
 
+    /** Matches an HTTP status, which is a number but names a cause. Flowable's HTTP task reports it as "HTTP503". */
+    private static final Pattern STATUS = Pattern.compile(
+            "(?i)\\b(?:HTTP(?:/\\d(?:\\.\\d)?)?|status|(?:status|response)[ _]?code)[ :=\"'(\\[]{0,4}([1-5]\\d\\d)\\b");
+
     /** Stands in if someone has deleted the database's secret. The ids then differ between nodes. */
     private static final String NODE_SECRET = UUID.randomUUID().toString();
 
@@ -117,10 +121,14 @@ public final class CauseTexts {
         return hash.get().hashString(wording, UTF_8).toString().substring(0, ID_LENGTH);
     }
 
-    /** Replaces each word that has a digit, and each e-mail address, with "#". */
+    /** Replaces each word that has a digit, and each e-mail address, with "#". Appends the HTTP statuses. */
     private static String wording(String text) {
         String masked = WORD.matcher(text)
                 .replaceAll(word -> PART_OF_ID.matcher(word.group()).find() ? "#" : "$0");
-        return JOINED.matcher(masked).replaceAll("#");
+        return JOINED.matcher(masked).replaceAll("#")
+                + STATUS.matcher(text)
+                        .results()
+                        .map(status -> "\n" + status.group(1))
+                        .collect(Collectors.joining());
     }
 }

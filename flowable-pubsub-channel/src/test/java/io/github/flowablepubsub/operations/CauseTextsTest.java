@@ -26,6 +26,9 @@ class CauseTextsTest {
                     No account for ann@example.com | No account for bob.b@shop.test
                     Items [1, 2, 3] are gone | Items [7] are gone
                     GET https://shop.test/orders/17 failed | GET https://shop.test/orders/A4 failed
+                    HTTP 404 for order 200 | HTTP 404 for order 503
+                    GET http://10.0.0.1/status/404 failed | GET http://192.0.2.7/status/503 failed
+                    No status 4711 | No status 5000
                     订单4711已取消 | 订单12已取消
                     Costs $1 \\ 4 | Costs $25 \\ 9
                     """)
@@ -45,6 +48,12 @@ class CauseTextsTest {
                     Variable 'amount' is missing | Variable 'price' is missing
                     GET https://shop.test/orders/17 failed | GET https://shop.test/prices/17 failed
                     error:cancelled,order:17 | error:unpriced,order:17
+                    HTTP 404 | HTTP 503
+                    HTTP404 | HTTP503
+                    Got HTTP/1.1 404. | Got HTTP/1.1 503.
+                    Order 7: status code: 404 | Order 7: status code: 503
+                    {"status":404} | {"status":503}
+                    Server returned HTTP response code: 404 | Server returned HTTP response code: 503
                     订单4711已取消 | 价格表4711未加载
                     '' | Closed
                     """)
