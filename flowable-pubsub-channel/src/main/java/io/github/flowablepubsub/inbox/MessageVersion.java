@@ -15,19 +15,26 @@ public final class MessageVersion {
 
     /**
      * Returns a row's version. A failing or waiting message is attempted again and again, so its version names the
-     * series of attempts, which every repair ends.
+     * series of attempts, which every repair ends. Failures of the infrastructure have no start time, so the end of
+     * the time to live names their series.
      */
     public static String of(
             MessageState state,
             @Nullable String reason,
             int attempts,
             @Nullable OffsetDateTime nextAttempt,
+            @Nullable OffsetDateTime expiresAt,
             @Nullable OffsetDateTime failedSince,
             @Nullable OffsetDateTime waitingSince) {
-        boolean inSeries = !state.isOutOfQueue() && attempts > 0 && (failedSince != null || waitingSince != null);
-        String progress = inSeries
-                ? "since " + micros(failedSince) + " " + micros(waitingSince)
-                : attempts + " " + micros(nextAttempt);
+        boolean attempted = !state.isOutOfQueue() && attempts > 0;
+        String progress;
+        if (attempted && (failedSince != null || waitingSince != null)) {
+            progress = "since " + micros(failedSince) + " " + micros(waitingSince);
+        } else if (attempted && expiresAt != null) {
+            progress = "until " + micros(expiresAt);
+        } else {
+            progress = attempts + " " + micros(nextAttempt);
+        }
         return Keys.sha256((state + " " + reason + " " + progress).getBytes(StandardCharsets.UTF_8))
                 .substring(0, LENGTH);
     }

@@ -57,10 +57,11 @@ public interface OperatorMapper {
             @Nullable String reason,
             Integer attempts,
             @Nullable OffsetDateTime nextAttempt,
+            @Nullable OffsetDateTime expiresAt,
             @Nullable OffsetDateTime failedSince,
             @Nullable OffsetDateTime waitingSince) {
         public String version() {
-            return MessageVersion.of(state, reason, attempts, nextAttempt, failedSince, waitingSince);
+            return MessageVersion.of(state, reason, attempts, nextAttempt, expiresAt, failedSince, waitingSince);
         }
     }
 
@@ -79,6 +80,7 @@ public interface OperatorMapper {
             @Nullable String reason,
             Integer attempts,
             @Nullable OffsetDateTime nextAttempt,
+            @Nullable OffsetDateTime expiresAt,
             @Nullable OffsetDateTime failedSince,
             @Nullable OffsetDateTime waitingSince,
             String channelKey,
@@ -94,6 +96,7 @@ public interface OperatorMapper {
                     row.reason(),
                     row.attempts(),
                     row.nextAttempt(),
+                    row.expiresAt(),
                     row.failedSince(),
                     row.waitingSince(),
                     row.channelKey(),
@@ -104,7 +107,7 @@ public interface OperatorMapper {
         }
 
         public Match match() {
-            return new Match(id, event, state, reason, attempts, nextAttempt, failedSince, waitingSince);
+            return new Match(id, event, state, reason, attempts, nextAttempt, expiresAt, failedSince, waitingSince);
         }
 
         public ChannelId channel() {

@@ -96,6 +96,7 @@
     <sql id="match">
         i.ID_, i.EVENT_KEY_, i.STATE_, i.REASON_, i.ATTEMPTS_,
         <include refid="pubsub.micros"><property name="column" value="i.NEXT_ATTEMPT_"/></include> NEXT_ATTEMPT_,
+        <include refid="pubsub.micros"><property name="column" value="i.EXPIRES_AT_"/></include> EXPIRES_AT_,
         <include refid="pubsub.micros"><property name="column" value="i.FAILED_SINCE_"/></include> FAILED_SINCE_,
         <include refid="pubsub.micros"><property name="column" value="i.WAITING_SINCE_"/></include> WAITING_SINCE_
     </sql>

@@ -166,6 +166,27 @@ class BulkEndTest {
                 .containsExactlyInAnyOrderElementsOf(ids.subList(1, 4));
     }
 
+    /** Such a series has no start time, but each repair gives the message a new time to live. */
+    @Test
+    void aMessageThatTheInfrastructureFailsIsSkippedAfterARepair_butNotAfterAFurtherAttempt() {
+        lab.inbox.sql(
+                "update FLW_PUBSUB_INBOX set STATE_ = 'OPEN', REASON_ = 'INFRASTRUCTURE_FAILED', ATTEMPTS_ = 1,"
+                        + " EXPIRES_AT_ = dateadd(day, 1, current_timestamp), NEXT_ATTEMPT_ = dateadd(hour, 1, current_timestamp)");
+        InboxFilter failing = InboxFilter.UNFINISHED.withChannel("orders");
+        InboxSelection seen = service.select(failing, true);
+        Map<Long, String> versions =
+                Maps.toMap(seen.ids(), id -> seen.versions().get(seen.ids().indexOf(id)));
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set ATTEMPTS_ = 2, NEXT_ATTEMPT_ = dateadd(hour, 2, current_timestamp)");
+        lab.inbox.sql("update FLW_PUBSUB_INBOX set EXPIRES_AT_ = dateadd(day, 2, current_timestamp) where ID_ = "
+                + ids.get(0));
+
+        InboxBulk bulk = service.discardSelected(
+                failing, ids, versions, new InboxBulk.Step(null, null, null), "erika", "obsolete");
+
+        assertThat(bulk.done()).isEqualTo(9);
+        assertThat(bulk.examples()).extracting(RepairResult::id).containsExactly(ids.get(0));
+    }
+
     /** The first insert is the first message's, and the second that of all others. If it fails, each has its own. */
     private void failAuditInserts(SQLException failure, Integer... numbers) {
         AtomicInteger changes = new AtomicInteger();
