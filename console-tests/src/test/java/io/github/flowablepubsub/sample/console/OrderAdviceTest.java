@@ -75,6 +75,16 @@ class OrderAdviceTest extends PaymentsFixture {
 
     private static final String ENTER = "Enter the message paid";
 
+    private static final String TEXT_UNDER_THE_BANNERS_BUTTON =
+            """
+            const actions = document.querySelector('.notice .actions');
+            const button = actions.getBoundingClientRect();
+            const text = document.createRange();
+            text.selectNodeContents(actions.parentNode);
+            text.setStartAfter(actions);
+            return [...text.getClientRects()].some(line => line.right > button.left && line.top < button.bottom)
+            """;
+
     @BeforeAll
     void setUp() {
         startShop("flowable.pubsub.model-check.mode=off");
@@ -108,6 +118,8 @@ class OrderAdviceTest extends PaymentsFixture {
         assertThat(headline("P-1")).contains("The channel " + LEGACY + " is paused");
 
         assertThat(advised()).containsExactly("Resume");
+        browser.look(390, "light");
+        assertThat(browser.run(TEXT_UNDER_THE_BANNERS_BUTTON)).isEqualTo(false);
         browser.wholePictures("advice-pause");
         browser.click(By.cssSelector(".diagnosis .main"));
         confirm("The channel was resumed");
