@@ -217,6 +217,8 @@ type Problem = {
   what: Content;
   cause?: Content;
   texts?: Texts;
+  /** Whether its members share only their reason, so that their causes may differ. */
+  ungrouped?: boolean;
   where: [Content, Content?];
   since?: string;
   action?: Content;

@@ -302,9 +302,29 @@ class BulkPageTest extends OutageFixture {
                 .doesNotContain("texts");
         show("/" + last.id(), "Discard");
         assertThat(dialogOf(By.xpath("//button[.='Discard']"))).contains(cause);
+        browser.wholePictures("message-dialog");
         show("/jobs", "No ink");
         browser.click(By.cssSelector(".unfold"));
         assertThat(dialogOf(By.cssSelector(".members button"))).contains("No ink");
+        browser.wholePictures("job-dialog");
+    }
+
+    @Test
+    void unreadableMessagesShareARow_whichSaysThatTheirCausesMayDiffer() throws IOException {
+        publishUnreadable(1);
+        assertThat(show("/overview", "Unreadable")).doesNotContain("may differ");
+        assertThat(dialogOf(By.xpath("//button[.='Discard all']"))).doesNotContain("may differ");
+        InboxMessage first = inbox.find(InboxFilter.PARKED, 0, 1).messages().get(0);
+        show("/" + first.id(), "Discard");
+        assertThat(dialogOf(By.xpath("//button[.='Discard']"))).contains("JSON");
+
+        server.publish("paid", "[");
+        soon().until(() -> rows("PARKED") == 2);
+
+        assertThat(show("/overview", "Unreadable")).contains("Causes may differ");
+        browser.wholePictures("unreadable");
+        assertThat(dialogOf(By.xpath("//button[.='Discard all']"))).contains("the causes may differ");
+        browser.wholePictures("unreadable-dialog");
     }
 
     @Test

@@ -4,7 +4,7 @@ import { el } from "../components/dom.js";
 import { code, exceptionName, table } from "../components/elements.js";
 import { groupText } from "../components/message-summary.js";
 import { countMessages } from "../diagnosis/messages.js";
-import { isFailure, textsLabel } from "../text/labels.js";
+import { hasManyCauses, isFailure, textsLabel } from "../text/labels.js";
 import { count, sentence } from "../text/phrases.js";
 
 /**
@@ -22,7 +22,7 @@ export async function loadCauses({ ids, versions: seen, counts, groups: known, m
     .map(({ group, members }) => ({ group: narrow(group, members, read), messages: members.size }))
     .filter(({ messages }) => messages > 0)
     .toSorted((a, b) => b.messages - a.messages);
-  const others = failed - countMessages(causes);
+  const others = countMessages(counts.filter(hasManyCauses)) - countMessages(causes);
   const rows = causes.map(({ group, messages }) => [
     count(messages, "message"),
     [
@@ -31,7 +31,7 @@ export async function loadCauses({ ids, versions: seen, counts, groups: known, m
       showTexts(group),
     ],
   ]);
-  if (others > 0) {
+  if (others > 0 && ids.length > 1) {
     rows.push([count(others, "message"), "Not grouped, so the causes may differ."]);
   }
   return { causes: rows.length > 0 && table("Causes", ["Count", "Cause"], rows), versions };

@@ -4,7 +4,7 @@ import { showBriefError } from "../components/message-summary.js";
 import { NO_UNDO, RESEND_IS_PARKED } from "../diagnosis/advice.js";
 import { keepsKey } from "../diagnosis/messages.js";
 import { discardWarnings, retryWarnings } from "../diagnosis/warnings.js";
-import { isFailure } from "../text/labels.js";
+import { hasManyCauses } from "../text/labels.js";
 import { messageTitle } from "../text/names.js";
 import { phrase } from "../text/phrases.js";
 import { change, mainButton, showWarnings } from "./dialog.js";
@@ -23,7 +23,7 @@ export function changeMessage(action, message) {
   const { id, state, attempts, nextAttempt } = message;
   const [name, text, done] = ACTIONS[action];
   const content = [
-    isFailure(message) && el("p", {}, showBriefError(message)),
+    hasManyCauses(message) && el("p", {}, showBriefError(message)),
     action === "retry" && showWarnings(retryWarnings(message)),
     text,
     action === "discard" && [

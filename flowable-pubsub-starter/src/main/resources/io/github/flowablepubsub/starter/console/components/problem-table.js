@@ -39,6 +39,7 @@ function showProblem({
   what,
   cause,
   texts,
+  ungrouped,
   where: [place, within],
   since,
   action,
@@ -65,7 +66,7 @@ function showProblem({
       { scope: "row" },
       href ? el("a", { href, "aria-label": `${count(number)}: ${name}` }, count(number)) : count(number),
     ),
-    el("td", {}, toggle, texts && showTexts(texts), cause && el("p", { class: "brief quiet" }, cause)),
+    el("td", {}, toggle, showTexts(texts, ungrouped), cause && el("p", { class: "brief quiet" }, cause)),
     el("td", {}, place, within && el("p", { class: "brief quiet" }, within)),
     el("td", {}, since && [time(since), el("p", { class: "brief quiet" }, ago(since))]),
     el("td", {}, el("div", { class: "actions" }, action)),
@@ -73,10 +74,13 @@ function showProblem({
   return el("tbody", { class: severity, "data-key": id }, row, unfolded);
 }
 
-/** @param {Texts} texts */
-function showTexts(texts) {
-  const label = textsLabel(texts);
-  return label && [" ", el("span", { class: texts.mixed ? "texts trouble" : "texts quiet" }, label)];
+/**
+ * @param {Texts} [texts]
+ * @param {boolean} [ungrouped]
+ */
+function showTexts(texts, ungrouped) {
+  const label = texts ? textsLabel(texts) : ungrouped && "Causes may differ";
+  return label && [" ", el("span", { class: texts?.mixed ? "texts trouble" : "texts quiet" }, label)];
 }
 
 /**

@@ -7,7 +7,7 @@ import { groupText, messageLink, showBriefError, showGroupCause } from "../compo
 import { bulkButton, distinctNames } from "../components/problem-table.js";
 import { advisedAction } from "../diagnosis/advice.js";
 import { countMessages, isConflict, isFailing } from "../diagnosis/messages.js";
-import { causeOf, reasonLabel, stateLabel } from "../text/labels.js";
+import { causeOf, hasManyCauses, reasonLabel, stateLabel } from "../text/labels.js";
 import { address, query } from "../text/links.js";
 import { channelName } from "../text/names.js";
 import { count } from "../text/phrases.js";
@@ -121,6 +121,7 @@ function groupProblem(group, groups) {
     href: group.messages === 1 ? href : exactList(group.messages, filter, groups),
     count: group.messages,
     cause: group.advice,
+    ungrouped: group.messages > 1 && hasManyCauses(group),
     where: [channelName(group)],
     since: group.oldest,
     details,

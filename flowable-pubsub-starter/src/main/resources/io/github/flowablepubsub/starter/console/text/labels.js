@@ -30,6 +30,9 @@ const REASONS = {
   LEFTOVER: "Left over",
 };
 
+/** The reasons, besides failures, that stand for many different faults of a body. */
+const FAULTY_BODY = ["UNREADABLE", "UNKNOWN_FIELD", "MISSING_FIELD", "ERASES_VARIABLE"];
+
 /** The label of each status, and the verb that says it. */
 const STATUSES = {
   RUNNING: ["Running", "is running"],
@@ -68,6 +71,14 @@ export function statusVerb({ status }) {
  */
 export function isFailure({ reason }) {
   return reason === "PROCESS_FAILED" || reason === "INFRASTRUCTURE_FAILED";
+}
+
+/**
+ * Whether only their error texts tell the causes of messages with this reason apart.
+ * @param {{ reason?: string }} messages
+ */
+export function hasManyCauses(messages) {
+  return isFailure(messages) || FAULTY_BODY.includes(messages.reason ?? "");
 }
 
 /**
