@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 final class LatencyBench {
 
     /** The number of unmeasured messages that let the JIT compile the delivery path. */
-    private static final int WARM_UP = 10_000;
+    private static final int WARM_UP = Settings.number("warmUp", 10_000);
 
     private static final int WARM_UP_RATE = 400;
 

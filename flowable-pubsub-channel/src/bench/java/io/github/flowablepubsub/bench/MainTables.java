@@ -15,10 +15,12 @@ final class MainTables {
     private record Row(String benchmark, Map<String, String> parameters) {}
 
     private static final List<Row> ROWS = List.of(
-            new Row("end-to-end", Map.of()),
+            new Row("end-to-end", Map.of("models", "catch")),
+            new Row("end-to-end", Map.of("models", "catch", "workers", "5", "distances", "1500")),
+            new Row("end-to-end", Map.of("models", "boot,start", "distances", "500")),
             new Row("relay", Map.of("threads", "4", "rounds", "5")),
-            new Row("lookup", Map.of()),
-            new Row("own-inbox", Map.of()),
+            new Row("lookup", Map.of("distances", "0,500")),
+            new Row("own-inbox", Map.of("distances", "0")),
             new Row("slow", Map.of()),
             new Row("store", Map.of("rounds", "5", "outstanding", "10000")),
             new Row("send", Map.of("messages", "1000")),
