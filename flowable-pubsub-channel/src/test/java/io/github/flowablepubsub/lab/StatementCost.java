@@ -7,9 +7,11 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.ibatis.mapping.BoundSql;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.session.SqlSession;
@@ -66,26 +68,43 @@ public final class StatementCost {
     public static long of(TestDatabase kind, Connection connection, String sql, Parameters parameters)
             throws SQLException {
         try (Statement counters = connection.createStatement();
-                PreparedStatement statement = connection.prepareStatement(prefix(kind) + sql)) {
+                PreparedStatement statement = connection.prepareStatement(explained(kind, sql))) {
             if (kind == TestDatabase.MARIADB) {
                 counters.execute("flush status");
             }
             parameters.set(statement);
-            StringBuilder output = new StringBuilder();
-            if (statement.execute()) {
-                try (ResultSet result = statement.getResultSet()) {
-                    while (result.next()) {
-                        output.append(result.getString(1)).append('\n');
+            boolean hasRows = statement.execute();
+            long cost = 0;
+            for (int i = 0; i < statementsOf(sql).size(); i++) {
+                StringBuilder output = new StringBuilder();
+                if (i == 0 ? hasRows : statement.getMoreResults()) {
+                    try (ResultSet result = statement.getResultSet()) {
+                        while (result.next()) {
+                            output.append(result.getString(1)).append('\n');
+                        }
                     }
                 }
+                cost += switch (kind) {
+                    case MARIADB -> handlerReads(counters);
+                    case H2 -> sum(output, "scanCount: (\\d+)");
+                    case POSTGRES, POSTGRES_14 ->
+                        first(output, "\"Shared Hit Blocks\": (\\d+)")
+                                + first(output, "\"Shared Read Blocks\": (\\d+)");
+                };
             }
-            return switch (kind) {
-                case MARIADB -> handlerReads(counters);
-                case H2 -> sum(output, "scanCount: (\\d+)");
-                case POSTGRES, POSTGRES_14 ->
-                    first(output, "\"Shared Hit Blocks\": (\\d+)") + first(output, "\"Shared Read Blocks\": (\\d+)");
-            };
+            return cost;
         }
+    }
+
+    /** Splits a pipelined batch. Its savepoint has no plan. */
+    private static List<String> statementsOf(String sql) {
+        return Stream.of(sql.split("\n;"))
+                .filter(each -> !each.endsWith("savepoint FLW_PUBSUB_BATCH"))
+                .toList();
+    }
+
+    private static String explained(TestDatabase kind, String sql) {
+        return prefix(kind) + String.join(";" + prefix(kind), statementsOf(sql));
     }
 
     private static String prefix(TestDatabase kind) {
