@@ -156,6 +156,7 @@ final class ComparedApp implements AutoCloseable {
 
     @Override
     public void close() {
+        lab.node.engine.getProcessEngineConfiguration().getClock().reset(); // all engines of the JVM share it
         lab.close();
     }
 }
