@@ -1,5 +1,5 @@
 /**
- * Saves a delivery round trips to PostgreSQL, whose driver sends all statements of one {@code PreparedStatement} at
+ * Saves a delivery round trips to PostgreSQL, whose driver sends all statements of one prepared text at
  * once. The statements stay Flowable's own. See docs/contributing/decisions/0013-pipelining.md.
  *
  * <ul>
