@@ -41,13 +41,18 @@ class RequestLimitsTest {
             rows.insert("FLW_PUBSUB_LANE", limit + 1, "CHANNEL_KEY_ = 'orders'", "ORDER_KEY_ = 'k' || X");
             BulkResource resource = new BulkResource(lab.node.pubsub.inbox());
             InboxFilter filter = InboxFilter.PARKED.withChannel("orders");
+            InboxBulk.Step unlimited = new InboxBulk.Step(null, null, null);
 
             InboxBulk first = resource.apply(
-                    "discard", filter, new BulkResource.Range(null, null, null, null, null, null), "erika", "obsolete");
+                    "discard",
+                    filter,
+                    new BulkResource.Range(null, null, null, null, null, unlimited),
+                    "erika",
+                    "obsolete");
             InboxBulk rest = resource.apply(
                     "discard",
                     filter,
-                    new BulkResource.Range(null, first.next(), null, null, null, null),
+                    new BulkResource.Range(null, first.next(), null, null, null, unlimited),
                     "erika",
                     "obsolete");
 
