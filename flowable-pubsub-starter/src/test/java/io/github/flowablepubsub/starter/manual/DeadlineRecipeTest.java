@@ -3,6 +3,7 @@ package io.github.flowablepubsub.starter.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.github.flowablepubsub.lab.Host;
 import io.github.flowablepubsub.lab.InboxTable;
 import io.github.flowablepubsub.lab.Node;
 import io.github.flowablepubsub.lab.Recipes;
@@ -18,7 +19,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.flowable.engine.ManagementService;
-import org.flowable.job.service.impl.asyncexecutor.AsyncExecutor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -147,16 +147,13 @@ class DeadlineRecipeTest {
         }
     }
 
+    /** The executor starts with the app. A later start would unlock the jobs of the first deliveries while they run. */
     private Node startNode() {
-        Node started = Node.start(database, Node.settings(server.endpoint()), engine -> {
-            engine.setBeans(Map.of("billing", billing));
-            engine.setAsyncExecutorActivate(false);
+        return Node.start(database, Node.settings(server.endpoint()), engine -> {
+            engine.setBeans(Map.of("billing", billing, Host.KEEP_EXECUTOR_CONFIGURATION, true));
+            engine.getAsyncExecutorConfiguration().setDefaultTimerJobAcquireWaitTime(Duration.ofMillis(200));
+            engine.getAsyncExecutorConfiguration().setDefaultAsyncJobAcquireWaitTime(Duration.ofMillis(200));
         });
-        AsyncExecutor executor = started.engine.getProcessEngineConfiguration().getAsyncExecutor();
-        executor.setDefaultTimerJobAcquireWaitTimeInMillis(200);
-        executor.setDefaultAsyncJobAcquireWaitTimeInMillis(200);
-        executor.start();
-        return started;
     }
 
     private List<String> startOrders(String prefix, int count) {
