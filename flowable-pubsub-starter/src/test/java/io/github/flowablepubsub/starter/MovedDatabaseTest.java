@@ -77,7 +77,13 @@ class MovedDatabaseTest {
 
         try (LogLines log = new LogLines()) {
             orders.forEach(order -> lab.publish(channel, Models.completion(order, 1)));
-            Lab.eventually("an outcome", () -> health().status().equals("DOWN") || nacks(channel) > 0);
+            // On a busy machine, health is down for a slow store before that store has failed.
+            Lab.eventually("an outcome", () -> {
+                var health = health();
+                return (health.status().equals("DOWN")
+                                && health.details().toString().contains(sequence))
+                        || nacks(channel) > 0;
+            });
 
             assertThat(nacks(channel)).isZero();
             assertThat(health().details().toString()).contains(sequence);
