@@ -2,6 +2,7 @@ package io.github.flowablepubsub.servertest;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.api.gax.rpc.CancelledException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /** Runs the contract tests against Google's Pub/Sub emulator, if the emulator is installed. */
 @Tag("extended")
@@ -23,6 +26,15 @@ class EmulatorContractTest
                 ExactlyOnceContract,
                 SeekContract,
                 LifecycleContract {
+
+    /** The emulator resets a call's stream on rare occasions. That says nothing about the contract. */
+    @RegisterExtension
+    static final TestExecutionExceptionHandler RUN_AGAIN_AFTER_RESET = (test, failure) -> {
+        if (!(failure instanceof CancelledException && failure.toString().contains("RST_STREAM"))) {
+            throw failure;
+        }
+        test.getExecutableInvoker().invoke(test.getRequiredTestMethod(), test.getRequiredTestInstance());
+    };
 
     private static @Nullable Emulator emulator;
 
