@@ -42,6 +42,7 @@ import org.flowable.common.engine.impl.interceptor.Session;
 import org.flowable.common.engine.impl.persistence.entity.PropertyEntity;
 import org.flowable.engine.delegate.DelegateExecution;
 import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.engine.impl.cmd.SetProcessDefinitionVersionCmd;
 import org.flowable.engine.impl.util.CommandContextUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -172,6 +173,27 @@ class PipeliningTest {
 
         assertThat(lab.database.strings("select NAME_ from ACT_RU_TASK where PROC_INST_ID_ = '" + instance + "'"))
                 .containsExactly("new");
+    }
+
+    /** The subscription still names the old model, whose wait has no listener. */
+    @Test
+    void aTriggerSeesWhatTheListenerOfANewerModelHasWrittenBySql() {
+        String model = Models.chain("versioned", Models.catchEvent("wait"), Models.userTask("task"));
+        lab.node.deployProcess(model);
+        String instance = lab.startOrder("versioned", "versioned");
+        lab.node.deployProcess(model.replace(
+                "</extensionElements>",
+                "<flowable:executionListener event=\"end\" delegateExpression=\"${work}\"/></extensionElements>"));
+        lab.node.engine.getManagementService().executeCommand(new SetProcessDefinitionVersionCmd(instance, 2));
+        String ofWait = " where ACT_ID_ = 'wait' and PROC_INST_ID_ = '" + instance + "'";
+        step = () -> query(connection(), "update ACT_RU_ACTINST set REV_ = 10" + ofWait + " returning 1");
+
+        InboxTable.Row row = firstFailure("versioned");
+
+        step = () -> {};
+        assertThat(row.state()).isEqualTo("DONE");
+        assertThat(lab.database.strings("select REV_ from ACT_RU_ACTINST" + ofWait))
+                .containsExactly("11");
     }
 
     @Test
