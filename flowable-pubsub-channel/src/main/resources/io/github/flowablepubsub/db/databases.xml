@@ -176,6 +176,18 @@
     </sql>
     <sql id="byKeys" databaseId="mysql">${prefix}${table} r ${hint} where ${scope} and ${column} in (#{many})</sql>
 
+    <!--
+        Compares a row id with the parameter "ids". For a long list, PostgreSQL scans a table of thousands of rows, and a
+        prepared statement then compares each row with each id. It expects only ten ids of a subquery, and looks them up.
+    -->
+    <sql id="inIds">
+        <choose><when test="_databaseId == 'postgres' and ids.size() > 10">
+            = any(array(select unnest(array[<foreach collection="ids" item="v" separator=",">#{v}</foreach>])))
+        </when><otherwise>
+            in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>
+        </otherwise></choose>
+    </sql>
+
     <sql id="messagesById">
         <include refid="pubsub.byKeys">
             <property name="table" value="FLW_PUBSUB_INBOX"/><property name="column" value="MESSAGE_ID_"/>

@@ -28,14 +28,12 @@
 
     <select id="lockFinished" resultType="io.github.flowablepubsub.store.CleanupMapper$Finished" flushCache="true">
         select ID_, MESSAGE_ID_, DEDUP_KEY_ from ${prefix}FLW_PUBSUB_INBOX
-        where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> in ('DONE', 'DISCARDED') and ID_ in
-        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> in ('DONE', 'DISCARDED') and ID_ <include refid="pubsub.inIds"/>
         order by ID_ for update skip locked
     </select>
 
     <select id="uncleared" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
-        <include refid="pubsub.select"/> <include refid="io.github.flowablepubsub.store.OperatorMapper.inboxMessage"/> where i.CLEARED_ = 0 and i.ID_ in
-        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        <include refid="pubsub.select"/> <include refid="io.github.flowablepubsub.store.OperatorMapper.inboxMessage"/> where i.CLEARED_ = 0 and i.ID_ <include refid="pubsub.inIds"/>
         order by i.ID_
     </select>
 
@@ -43,13 +41,11 @@
         update ${prefix}FLW_PUBSUB_INBOX
         set PAYLOAD_ = null, PAYLOAD_BYTES_ = null, ATTRIBUTES_ = '{}', LAST_ERROR_ = null, CLEARED_ = 1,
             ORIGINAL_BYTES_ = null, ORIGINAL_ATTRIBUTES_ = null
-        where ID_ in
-        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        where ID_ <include refid="pubsub.inIds"/>
     </update>
 
     <delete id="remove">
-        delete from ${prefix}FLW_PUBSUB_INBOX where ID_ in
-        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        delete from ${prefix}FLW_PUBSUB_INBOX where ID_ <include refid="pubsub.inIds"/>
     </delete>
 
     <select id="lockRows" resultType="io.github.flowablepubsub.store.CleanupMapper$LockRow" flushCache="true">

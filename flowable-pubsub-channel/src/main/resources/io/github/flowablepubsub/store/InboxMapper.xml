@@ -99,8 +99,7 @@
     </select>
 
     <update id="countDuplicates">
-        update ${prefix}FLW_PUBSUB_INBOX set DUPLICATES_ = DUPLICATES_ + #{copies} where ID_ in
-        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        update ${prefix}FLW_PUBSUB_INBOX set DUPLICATES_ = DUPLICATES_ + #{copies} where ID_ <include refid="pubsub.inIds"/>
     </update>
 
     <!-- An entered message that was discarded has replaced nothing, so it must not block the real one. -->
@@ -199,7 +198,7 @@
     <!-- Uses "order by ... limit 1" for the same reason as "rowOfLane". -->
     <select id="behindBackoff" resultType="long" flushCache="true">
         <include refid="pubsub.select"/> r.ID_ from ${prefix}FLW_PUBSUB_INBOX r
-        where r.ID_ in <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        where r.ID_ <include refid="pubsub.inIds"/>
             and case when r.STATE_ = 'OPEN' and r.NEXT_ATTEMPT_ &lt;= current_timestamp(6)
                 and (select h.NEXT_ATTEMPT_ from <include refid="pubsub.openByLane"><property name="row" value="h"/></include>
                     where h.CHANNEL_KEY_ = r.CHANNEL_KEY_ and h.CHANNEL_TENANT_ID_ = r.CHANNEL_TENANT_ID_
@@ -210,8 +209,7 @@
     </select>
 
     <update id="unschedule">
-        update ${prefix}FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = null where ID_ in
-        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        update ${prefix}FLW_PUBSUB_INBOX set NEXT_ATTEMPT_ = null where ID_ <include refid="pubsub.inIds"/>
     </update>
 
     <update id="schedule">
@@ -534,29 +532,25 @@
 
     <select id="countOpen" resultType="int" flushCache="true">
         select count(*) from ${prefix}FLW_PUBSUB_INBOX
-        where case when STATE_ = 'OPEN' then 1 else 0 end = 1 and ID_ in
-        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        where case when STATE_ = 'OPEN' then 1 else 0 end = 1 and ID_ <include refid="pubsub.inIds"/>
     </select>
 
     <select id="lock" resultType="long" flushCache="true">
         select ID_ from ${prefix}FLW_PUBSUB_INBOX
-        where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = #{state} and ID_ in
-        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = #{state} and ID_ <include refid="pubsub.inIds"/>
         order by ID_ for update skip locked
     </select>
 
     <update id="mark">
         <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
-        set RECHECK_ = <include refid="recheck"/>, REASON_ = 'IN_WORK' where ID_ in
-        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        set RECHECK_ = <include refid="recheck"/>, REASON_ = 'IN_WORK' where ID_ <include refid="pubsub.inIds"/>
     </update>
 
     <update id="open">
         <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX
         set STATE_ = 'OPEN', NEXT_ATTEMPT_ = current_timestamp(6),
             REASON_ = case when EXPIRES_AT_ &lt;= current_timestamp(6) or REASON_ = 'HELD_BACK' then REASON_ end
-        where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = 'WAITING' and ID_ in
-        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = 'WAITING' and ID_ <include refid="pubsub.inIds"/>
     </update>
 
     <!-- "+ 0" keeps PostgreSQL from searching for each side of the "or" and sorting the result. -->
@@ -573,8 +567,7 @@
     <update id="hold">
         update ${prefix}FLW_PUBSUB_INBOX
         set RECHECK_ = <include refid="recheck"/>, STATE_ = 'WAITING', REASON_ = 'HELD_BACK', NEXT_ATTEMPT_ = null, YIELDS_TO_ = null
-        where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = 'OPEN' and ID_ in
-        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = 'OPEN' and ID_ <include refid="pubsub.inIds"/>
     </update>
 
     <!--
@@ -610,8 +603,7 @@
     <update id="moveUnread">
         update ${prefix}FLW_PUBSUB_INBOX set ORDER_KEY_ = #{to}
         where <include refid="pubsub.unindexed"><property name="column" value="STATE_"/></include> = 'OPEN'
-            and <include refid="lacksOrderKey"/> and ID_ in
-        <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+            and <include refid="lacksOrderKey"/> and ID_ <include refid="pubsub.inIds"/>
     </update>
 
     <update id="moveBack">

@@ -87,7 +87,7 @@
 
     <select id="among" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
         <include refid="pubsub.select"/> <include refid="inboxMessage"/>
-        where i.ID_ in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>
+        where i.ID_ <include refid="pubsub.inIds"/>
             and concat(i.STATE_, '') in <foreach collection="filter.states" item="s" open="(" separator="," close=")">#{s}</foreach>
         <include refid="criteria"/>
     </select>
@@ -150,7 +150,7 @@
 
     <select id="messages" resultType="io.github.flowablepubsub.inbox.InboxMessage" flushCache="true">
         <include refid="pubsub.select"/> <include refid="inboxMessage"/>
-        where i.ID_ in <foreach collection="ids" item="v" open="(" separator="," close=")">#{v}</foreach>
+        where i.ID_ <include refid="pubsub.inIds"/>
     </select>
 
     <select id="content" resultType="io.github.flowablepubsub.inbox.InboxContent" flushCache="true">

@@ -155,7 +155,7 @@
         <include refid="pubsub.update"/> ${prefix}FLW_PUBSUB_INBOX set YIELDS_TO_ = null,
             NEXT_ATTEMPT_ = case when STATE_ = 'OPEN' and REASON_ = 'YIELDING' and NEXT_ATTEMPT_ > <include refid="pubsub.statementTime"/>
                 then current_timestamp(6) else NEXT_ATTEMPT_ end
-        where ID_ in <foreach collection="ids" item="id" open="(" separator="," close=")">#{id}</foreach>
+        where ID_ <include refid="pubsub.inIds"/>
     </update>
 
     <select id="yieldsTo" resultType="long" flushCache="true">
