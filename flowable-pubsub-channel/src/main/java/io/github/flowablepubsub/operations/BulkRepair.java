@@ -27,14 +27,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a bulk retry or discard. It changes up to a page in one transaction, and holds only the positions of the other messages. A
- * retry starts with the message that was published first, because the relay delivers each as soon as it is open. A
- * discard starts with the newest row, because discarding an older one would release the messages held back behind it.
- * A database outage ends the call with its exception.
+ * One call of a bulk retry or discard. It changes up to a page in one transaction, and holds only the positions of the
+ * other messages. A retry starts with the message that was published first, because the relay delivers each as soon as
+ * it is open. A discard starts with the newest row, because discarding an older one would release the messages held
+ * back behind it. A database outage ends the call with its exception.
  */
 final class BulkRepair {
     private static final int PAGE = 100;
     private static final int MAX_TRIES = 5;
+
+    /** How many messages share a search for copies. Each search reads all rows of its keys, and needs memory. */
+    private static final int COPY_SEARCH = 10_000;
 
     /** How long to wait for a message that is being delivered. */
     private static final Duration LOCK_TIMEOUT = Duration.ofMillis(200);
@@ -98,21 +101,29 @@ final class BulkRepair {
         List<InboxMessage> newest = queries.newest(filter, Long.MAX_VALUE, 1).messages();
         long last = newest.isEmpty() ? 0 : newest.get(0).id();
         List<Position> positions = new ArrayList<>();
+        List<KeyedMatch> unchecked = new ArrayList<>();
         Set<Long> copies = new HashSet<>();
         Long cursor = from;
         while (cursor != null && positions.size() < max) {
             InboxPage page = queries.pageToRepair(filter, cursor, newestFirst, Math.min(max - positions.size(), PAGE));
             cursor = page.next();
-            // Before any change, because a retried message would count as a pending copy.
-            copies.addAll(kind == Kind.RETRY ? possibleCopies(page.messages()) : List.of());
             for (InboxMessage message : page.messages()) {
                 if (message.id() > last && !newestFirst) { // stored after this call began
                     cursor = null;
                 } else {
                     positions.add(Position.of(message));
+                    if (kind == Kind.RETRY) {
+                        unchecked.add(KeyedMatch.of(message));
+                    }
                 }
             }
+            // Before any change, because a retried message would count as a pending copy.
+            if (unchecked.size() >= COPY_SEARCH) {
+                copies.addAll(possibleCopies(unchecked));
+                unchecked.clear();
+            }
         }
+        copies.addAll(possibleCopies(unchecked));
         for (List<Long> page : Lists.partition(inSequence(positions), PAGE)) {
             Map<Long, InboxMessage> matching = Maps.uniqueIndex(matching(page), InboxMessage::id);
             List<InboxMessage> messages = new ArrayList<>();
@@ -147,10 +158,11 @@ final class BulkRepair {
                 .toList();
     }
 
-    private List<Long> possibleCopies(List<InboxMessage> messages) {
-        List<KeyedMatch> matches = messages.stream().map(KeyedMatch::of).toList();
-        return transactions.call(
-                session -> CopySearch.among(session, channels, matches).leftOut());
+    private List<Long> possibleCopies(List<KeyedMatch> messages) {
+        return messages.isEmpty()
+                ? List.of()
+                : transactions.call(
+                        session -> CopySearch.among(session, channels, messages).leftOut());
     }
 
     private RepairResult leaveOut(InboxMessage message) {

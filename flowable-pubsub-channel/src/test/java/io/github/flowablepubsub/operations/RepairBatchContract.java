@@ -126,6 +126,21 @@ abstract class RepairBatchContract {
                 () -> events.stream().filter(this::isRepair).count() == MANY);
     }
 
+    /** Each search reads all rows of its keys, so one per page would take quadratic time for a single key. */
+    @Test
+    @Tag("flat-cost")
+    void thePagesOfARetryShareOneSearchForCopies() {
+        List<Long> ids = store(MessageState.PARKED, 110, 1);
+        List<Call> calls = new ArrayList<>();
+        onThisThread(calls::add);
+
+        InboxBulk bulk = retry(filter(MessageState.PARKED));
+
+        assertThat(bulk.done()).isEqualTo(ids.size());
+        assertThat(calls.stream().filter(call -> call.isStatement("max(id_) row_")))
+                .hasSize(1);
+    }
+
     @Test
     void aBusyLaneIsSkipped_andNoLaterMessageIsChangedBeforeItWasTried() throws SQLException {
         List<Long> ids = store(MessageState.WAITING, 7, 1);
