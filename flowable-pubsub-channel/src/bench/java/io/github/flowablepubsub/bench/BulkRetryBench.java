@@ -8,7 +8,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.slf4j.LoggerFactory;
 
 /**
  * How much longer the dialog of a bulk retry takes to open because it looks for messages that were sent again. Measures
@@ -16,6 +15,8 @@ import org.slf4j.LoggerFactory;
  */
 final class BulkRetryBench {
     private static final InboxFilter PARKED = InboxFilter.UNFINISHED.withStates(List.of(MessageState.PARKED));
+
+    private static final String JOBS = "select count(*) from ACT_RU_DEADLETTER_JOB";
 
     /** PostgreSQL switches to generic plans after ten runs. */
     private static final int WARM_UP = 10;
@@ -55,19 +56,26 @@ final class BulkRetryBench {
     /** Times the operations themselves. No relay runs, so the retried messages are not delivered meanwhile. */
     private static Report change(Postgres server) throws Exception {
         int count = Settings.number("changed", 10_000);
-        ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("io.github.flowablepubsub"))
-                .setLevel(ch.qos.logback.classic.Level.WARN);
+        InboxFilter parked = PARKED.withChannel(Models.CHANNEL);
         Db db = server.create();
         try (Node node = ConsoleBench.start(db, "")) {
             PubSubInboxService inbox = node.plugin.runtime().inbox();
-            InboxFilter parked = PARKED.withChannel(Models.CHANNEL);
-            insert(db, "discarded", "A-", "PARKED", count);
+            parkWithJobs(node, db, "A-", count);
             double discard = millis(() -> inbox.discardAll(parked, 0, count, "bench", "obsolete"));
-            insert(db, "retried", "B-", "PARKED", count);
+            db.await(JOBS, 0, 0);
+            parkWithJobs(node, db, "B-", count);
             double retry = millis(() -> inbox.retryAll(parked, "bench"));
-            return new Report(count + " parked messages without dead-letter jobs", "discard, ms", "retry, ms")
+            db.await(JOBS, 0, 0);
+            return new Report(count + " parked messages with dead-letter jobs", "discard, ms", "retry, ms")
                     .row(Math.round(discard), Math.round(retry));
         }
+    }
+
+    private static void parkWithJobs(Node node, Db db, String prefix, int count) throws Exception {
+        insert(db, prefix, prefix, "PARKED", count);
+        node.plugin.runtime().start();
+        db.await(JOBS, count, 600);
+        node.plugin.runtime().stop();
     }
 
     private static void insert(Db db, String idPrefix, String keyPrefix, String state, int count) throws SQLException {
