@@ -2,6 +2,8 @@ package io.github.flowablepubsub.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.flowablepubsub.inbox.ChannelId;
+import io.github.flowablepubsub.inbox.ChannelPause;
 import io.github.flowablepubsub.inbox.InboxFilter;
 import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
@@ -31,6 +33,32 @@ class OperatorScaleTest {
 
     private static final String LANES =
             "insert into FLW_PUBSUB_LANE (CHANNEL_KEY_, ORDER_KEY_) select 'many', 'v' || n from generate_series(1, %d) n";
+
+    /** The first 10,000 messages share a scan for copies. The others are looked up by their keys. */
+    @Test
+    void aLargeBulkRetryLeavesOutEachMessageThatWasSentAgain() {
+        String insert =
+                """
+                insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, MESSAGE_ID_, BODY_HASH_, EVENT_KEY_, CORRELATION_KEY_, ORDER_KEY_,
+                    STATE_, ATTRIBUTES_, PUBLISHED_AT_, RECEIVED_AT_)
+                select 'many', '%1$s' || n, '', 'orderCompleted', n, n, '%1$s', '{}', now(), now()
+                from generate_series(1, 10200) n where %2$s
+                """;
+        try (Lab lab = Lab.start(TestDatabase.POSTGRES, Map.of())) {
+            lab.channel("many", "{\"parking\": {\"deadLetterJob\": false}}");
+            lab.complete("many", "shows-that-the-channel-is-loaded", "WAITING");
+            PubSubInboxService service = lab.node.pubsub.inbox();
+            service.pause(new ChannelId("many", ""), ChannelPause.Scope.DELIVERY, "erika", "repair");
+            lab.inbox.sql(insert.formatted("PARKED", "true"));
+            lab.inbox.sql(insert.formatted("DONE", "n not in (1, 10000, 10001)"));
+
+            InboxBulk bulk = service.retryAll(InboxFilter.PARKED.withChannel("many"), "erika");
+
+            assertThat(bulk.leftOut()).hasSize(10_197);
+            assertThat(lab.database.strings("select CORRELATION_KEY_ from FLW_PUBSUB_INBOX where STATE_ = 'OPEN'"))
+                    .containsExactlyInAnyOrder("1", "10000", "10001");
+        }
+    }
 
     /**
      * The retried rows have no event key, so the relay applies the channel's filter to them, and the filter drops them.
