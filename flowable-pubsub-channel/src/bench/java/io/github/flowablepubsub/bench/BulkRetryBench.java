@@ -11,12 +11,10 @@ import java.util.Objects;
 
 /**
  * How much longer the dialog of a bulk retry takes to open because it looks for messages that were sent again. Measures
- * the dialog's request with and without that search, without HTTP and rendering. Then it times a retry and a discard.
+ * the dialog's request with and without that search, without HTTP and rendering.
  */
 final class BulkRetryBench {
     private static final InboxFilter PARKED = InboxFilter.UNFINISHED.withStates(List.of(MessageState.PARKED));
-
-    private static final String JOBS = "select count(*) from ACT_RU_DEADLETTER_JOB";
 
     /** PostgreSQL switches to generic plans after ten runs. */
     private static final int WARM_UP = 10;
@@ -49,36 +47,10 @@ final class BulkRetryBench {
                 measure(node.plugin.runtime().inbox(), kind, report);
             }
         }
-        return report.note("The median of " + ROUNDS + " rounds after " + WARM_UP + " more.")
-                .and(change(server));
+        return report.note("The median of " + ROUNDS + " rounds after " + WARM_UP + " more.");
     }
 
-    /** Times the operations themselves. No relay runs, so the retried messages are not delivered meanwhile. */
-    private static Report change(Postgres server) throws Exception {
-        int count = Settings.number("changed", 10_000);
-        InboxFilter parked = PARKED.withChannel(Models.CHANNEL);
-        Db db = server.create();
-        try (Node node = ConsoleBench.start(db, "")) {
-            PubSubInboxService inbox = node.plugin.runtime().inbox();
-            parkWithJobs(node, db, "A-", count);
-            double discard = millis(() -> inbox.discardAll(parked, 0, count, "bench", "obsolete"));
-            db.await(JOBS, 0, 0);
-            parkWithJobs(node, db, "B-", count);
-            double retry = millis(() -> inbox.retryAll(parked, "bench"));
-            db.await(JOBS, 0, 0);
-            return new Report(count + " parked messages with dead-letter jobs", "discard, ms", "retry, ms")
-                    .row(Math.round(discard), Math.round(retry));
-        }
-    }
-
-    private static void parkWithJobs(Node node, Db db, String prefix, int count) throws Exception {
-        insert(db, prefix, prefix, "PARKED", count);
-        node.plugin.runtime().start();
-        db.await(JOBS, count, 600);
-        node.plugin.runtime().stop();
-    }
-
-    private static void insert(Db db, String idPrefix, String keyPrefix, String state, int count) throws SQLException {
+    static void insert(Db db, String idPrefix, String keyPrefix, String state, int count) throws SQLException {
         db.sql(
                 """
                 insert into FLW_PUBSUB_INBOX (CHANNEL_KEY_, EVENT_KEY_, MESSAGE_ID_, CORRELATION_KEY_, ORDER_KEY_, STATE_,
@@ -114,7 +86,7 @@ final class BulkRetryBench {
                 inbox.selectWithCopies(PARKED, 0, Long.MAX_VALUE).copies());
     }
 
-    private static double millis(Runnable request) {
+    static double millis(Runnable request) {
         long begin = System.nanoTime();
         request.run();
         return (System.nanoTime() - begin) / 1e6;

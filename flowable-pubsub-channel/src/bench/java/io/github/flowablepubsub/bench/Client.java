@@ -29,7 +29,7 @@ final class Client implements AutoCloseable {
     static Client start(String endpoint, String subscription, int threads, MessageReceiver receiver) {
         Subscriber subscriber = Subscriber.newBuilder("projects/sample/subscriptions/" + subscription, receiver)
                 .setFlowControlSettings(Subscriber.Builder.getDefaultFlowControlSettings().toBuilder()
-                        .setMaxOutstandingElementCount(Models.OUTSTANDING)
+                        .setMaxOutstandingElementCount(Models.outstanding())
                         .build())
                 .setExecutorProvider(InstantiatingExecutorProvider.newBuilder()
                         .setExecutorThreadCount(threads)

@@ -8,7 +8,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Starts further JVMs with the benchmarks' settings. */
 final class Jvm {
@@ -33,16 +32,7 @@ final class Jvm {
 
     /** Runs a benchmark in a new JVM, and waits for it. */
     static void run(String benchmark, List<String> classPath) throws IOException, InterruptedException {
-        run(benchmark, Map.of(), classPath);
-    }
-
-    /** Runs a benchmark in a new JVM with these parameters, except for those that this JVM's options set. */
-    static void run(String benchmark, Map<String, String> parameters, List<String> classPath)
-            throws IOException, InterruptedException {
-        ProcessBuilder jvm = of(benchmark, classPath, Bench.class);
-        // If an option is repeated, the last one counts.
-        parameters.forEach((name, value) -> jvm.command().add(1, "-Dbench." + name + "=" + value));
-        if (jvm.inheritIO().start().waitFor() != 0) {
+        if (of(benchmark, classPath, Bench.class).inheritIO().start().waitFor() != 0) {
             throw new IllegalStateException(benchmark + " failed");
         }
     }

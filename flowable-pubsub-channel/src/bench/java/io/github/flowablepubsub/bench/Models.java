@@ -36,13 +36,15 @@ final class Models {
             </definitions>
             """;
 
-    /**
-     * The flow control limit of both compared consumers. The client's default of 1000 allows at most 10,000 messages a
-     * second.
-     */
-    static final long OUTSTANDING = Settings.number("outstanding", 1000);
-
     private Models() {}
+
+    /**
+     * Returns the flow control limit of both compared consumers. The client's default of 1000 allows at most 10,000
+     * messages a second.
+     */
+    static long outstanding() {
+        return Settings.number("outstanding", 1000);
+    }
 
     /** Returns the channel file of an inbound Pub/Sub channel. */
     static String channel(String key, String subscription) {
@@ -56,7 +58,7 @@ final class Models {
                  "consumer": {"maxOutstandingMessages": %d},
                  "channelEventKeyDetection": {"fixedValue": "auftragAbgeschlossen"}%s}
                 """
-                .formatted(key, subscription, OUTSTANDING, more);
+                .formatted(key, subscription, outstanding(), more);
     }
 
     /**
