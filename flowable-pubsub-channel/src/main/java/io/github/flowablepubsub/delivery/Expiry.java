@@ -118,7 +118,11 @@ final class Expiry {
                 end = restart.plus(duration);
             }
         }
-        return end;
+        // An older message that was still pending at the end may have led to this message's receiver.
+        OffsetDateTime older = end.isAfter(row.now()) || row.correlationKey() == null
+                ? null
+                : session.inbox().lastOlderDelivery(row);
+        return older != null && older.isAfter(end) ? older.plus(duration) : end;
     }
 
     /**

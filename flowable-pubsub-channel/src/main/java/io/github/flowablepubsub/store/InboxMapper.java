@@ -280,6 +280,13 @@ public interface InboxMapper {
     }
 
     /**
+     * Returns when the last delivery of an older message in this row's lane ended, whatever its event; null if there was
+     * none. Searches only the newest 100 rows with this row's correlation key, which must not be null.
+     */
+    @Nullable
+    OffsetDateTime lastOlderDelivery(InboxRow row);
+
+    /**
      * Finds messages with this row's channel, tenant, event and correlation key that were discarded on expiry, newest
      * first. Searches only the 100 preceding rows with that correlation key.
      */

@@ -463,6 +463,11 @@
     <!-- Earlier releases stored no tenant for a message that has the tenant of its channel. -->
     <sql id="tenant">coalesce(nullif(TENANT_ID_, ''), CHANNEL_TENANT_ID_)</sql>
 
+    <sql id="finishedAt">
+        <include refid="pubsub.micros"><property name="column"
+            value="(case when STATE_ = 'DONE' and NEXT_ATTEMPT_ > FINISHED_AT_ then NEXT_ATTEMPT_ else FINISHED_AT_ end)"/></include>
+    </sql>
+
     <!--
         Earlier messages with a row's event and correlation key. Reads at most 100 rows, to keep parking cheap on a busy
         key.
@@ -470,9 +475,7 @@
     <sql id="predecessors">
         <include refid="pubsub.select"/> n.ID_, n.MESSAGE_ID_, n.FINISHED_AT_ from (
             select ID_, MESSAGE_ID_, CHANNEL_KEY_, CHANNEL_TENANT_ID_, <include refid="tenant"/> TENANT_ID_,
-                EVENT_KEY_, STATE_, REASON_, FINISHED_BY_,
-                <include refid="pubsub.micros"><property name="column"
-                    value="(case when STATE_ = 'DONE' and NEXT_ATTEMPT_ > FINISHED_AT_ then NEXT_ATTEMPT_ else FINISHED_AT_ end)"/></include> FINISHED_AT_
+                EVENT_KEY_, STATE_, REASON_, FINISHED_BY_, <include refid="finishedAt"/> FINISHED_AT_
             from ${prefix}FLW_PUBSUB_INBOX where CORRELATION_KEY_ = #{correlationKey} and ID_ &lt; #{id}
             order by CORRELATION_KEY_ desc, ID_ desc limit 100) n
         where n.CHANNEL_KEY_ = #{channelKey} and n.CHANNEL_TENANT_ID_ = #{channelTenantId}
@@ -483,6 +486,15 @@
     <select id="delivered" resultType="io.github.flowablepubsub.store.InboxMapper$Delivered" flushCache="true">
         <include refid="predecessors"/> and n.STATE_ = 'DONE'
         order by n.ID_ desc
+    </select>
+
+    <select id="lastOlderDelivery" resultType="java.time.OffsetDateTime" flushCache="true">
+        <include refid="pubsub.select"/> max(<include refid="finishedAt"/>) FINISHED_AT_ from (
+            select CHANNEL_KEY_, CHANNEL_TENANT_ID_, ORDER_KEY_, STATE_, PUBLISHED_AT_, NEXT_ATTEMPT_, FINISHED_AT_
+            from ${prefix}FLW_PUBSUB_INBOX where CORRELATION_KEY_ = #{correlationKey}
+            order by CORRELATION_KEY_ desc, ID_ desc limit 100) n
+        where n.CHANNEL_KEY_ = #{channelKey} and n.CHANNEL_TENANT_ID_ = #{channelTenantId} and n.ORDER_KEY_ = #{orderKey}
+            and n.STATE_ = 'DONE' and n.PUBLISHED_AT_ &lt;= (select PUBLISHED_AT_ from ${prefix}FLW_PUBSUB_INBOX where ID_ = #{id})
     </select>
 
     <select id="expired" resultType="io.github.flowablepubsub.store.InboxMapper$Delivered" flushCache="true">

@@ -49,4 +49,40 @@ class SlowStepExpiryTest {
                     .isAfter(stepEnd.plusHours(1).minus(Duration.ofMillis(100)));
         }
     }
+
+    @ParameterizedTest
+    @EnumSource(names = {"H2", "POSTGRES"})
+    void aMessageDoesNotExpireBehindAnOlderOneOfAnotherEvent_butLongAfterIt(TestDatabase kind) {
+        BillingLab.Gate step = new BillingLab.Gate();
+        try (Lab lab = Lab.start(kind, Map.of("slow", (JavaDelegate) execution -> step.pass()))) {
+            lab.node.deployEvents(Map.of("p.event", Models.event("packed"), "s.event", Models.event("shipped")));
+            lab.channel("orders", "{\"buffer\": {\"timeToLive\": \"PT1H\"}}", "{\"jsonField\": \"text\"}");
+            lab.node.deployProcess(Models.chain(
+                    "order",
+                    Models.catchEvent("packing", "packed"),
+                    Models.service("label", "slow"),
+                    Models.catchEvent("shipping", "shipped"),
+                    Models.userTask("invoice")));
+            String body = "{\"auftragId\": \"A-1\", \"text\": \"%s\"}";
+            lab.inbox.messageInState(lab.publish("orders", body.formatted("packed")), "WAITING");
+            String shipped = lab.publish("orders", body.formatted("shipped"));
+            lab.inbox.messageInState(shipped, "WAITING");
+            String instance = lab.startOrder("order", "A-1");
+            step.awaitArrivals(1);
+            lab.inbox.age(shipped, Duration.ofHours(2));
+
+            step.open();
+
+            soon().until(() -> lab.database.rows("DONE") + lab.database.rows("PARKED") == 2);
+            assertThat(lab.tasks(instance)).isOne();
+
+            // Deliveries before the end of its time to live don't extend it.
+            String unwanted = lab.publish("orders", body.formatted("orderCompleted"));
+            lab.inbox.messageInState(unwanted, "WAITING");
+            lab.inbox.sql("update FLW_PUBSUB_INBOX set FINISHED_AT_ = FINISHED_AT_ - interval '20' minute,"
+                    + " NEXT_ATTEMPT_ = NEXT_ATTEMPT_ - interval '20' minute where STATE_ = 'DONE'");
+            lab.inbox.age(unwanted, Duration.ofMinutes(70));
+            lab.inbox.messageInState(unwanted, "PARKED");
+        }
+    }
 }

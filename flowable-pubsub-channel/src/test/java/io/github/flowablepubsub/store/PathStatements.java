@@ -136,6 +136,7 @@ final class PathStatements {
         calls.put("restartBackoff", () -> inbox.restartBackoff(row.lane(), 0));
         calls.put("backoffRestart", () -> inbox.backoffRestart(row.lane()));
         calls.put("delivered", () -> inbox.delivered(row));
+        calls.put("lastOlderDelivery", () -> inbox.lastOlderDelivery(row));
         calls.put("setFields", () -> sql.getMapper(LeftoverMapper.class).setFields("instance"));
         calls.put("expired", () -> inbox.expired(row));
         calls.put("neighbours", () -> sql.getMapper(LeftoverMapper.class)
