@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests the instructions in {@code docs/upgrading.md} for disabling or removing the plugin. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("extended")
+@Tag("slow")
 class RemovalTest {
 
     private final PubSubServer server = PubSubServer.start();

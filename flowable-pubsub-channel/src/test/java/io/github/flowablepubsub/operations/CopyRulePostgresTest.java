@@ -5,7 +5,9 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Shop;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("extended")
 class CopyRulePostgresTest extends CopyRuleContract {
 
     private final Lab lab = Lab.start(TestDatabase.POSTGRES);

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Tests how operators recover messages that were parked because the publisher changed their format. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
+@Tag("slow")
 class PublisherIncidentTest {
 
     private static final int RENAMED = 200;
@@ -50,7 +52,6 @@ class PublisherIncidentTest {
      * Follows the steps for a renamed correlation field in {@code docs/operations.md}, using the page's
      * snippets.
      */
-    @Tag("extended")
     @Test
     void messagesParkedDueToARenamedKeyFieldAreDeliveredAfterAMappingFixAndABulkRetry() throws IOException {
         lab.channel("orderUpdates", "{}");

@@ -22,11 +22,13 @@ import org.flowable.engine.runtime.Execution;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** An operator resolves an ambiguous message by choosing its receiver. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class ReceiverChoiceTest {
 
     private static final String PROCESS = "order-fulfilment";

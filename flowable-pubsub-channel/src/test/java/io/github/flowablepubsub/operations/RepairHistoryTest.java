@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * compares messages only if a page says so, and otherwise just retries. Odd seeds have a deduplication key.
  */
 @Tag("extended")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RepairHistoryTest {
 

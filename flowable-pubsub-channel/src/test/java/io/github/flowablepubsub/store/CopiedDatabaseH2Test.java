@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Also has the cases that don't depend on the database. */
 @Tag("extended")
+@Tag("slow")
 class CopiedDatabaseH2Test extends CopiedDatabaseContract {
 
     @Override

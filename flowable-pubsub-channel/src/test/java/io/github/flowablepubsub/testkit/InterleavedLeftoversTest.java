@@ -27,6 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Tests that {@code allowLeftover} allows a message that comes too late, but none that a wrong key makes a wait miss. */
 @Tag("extended")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class InterleavedLeftoversTest {
 

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Tests the clock of the interleavings, and their search through long runs. */
 @Tag("extended")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class InterleavedTimersTest {
 

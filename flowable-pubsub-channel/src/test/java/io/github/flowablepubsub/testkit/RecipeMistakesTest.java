@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the interleavings find each known mistake with their default seed, and for its own reason. */
 @Tag("extended")
+@Tag("slow")
 class RecipeMistakesTest {
 
     static Stream<RecipeVariant> mistakes() {

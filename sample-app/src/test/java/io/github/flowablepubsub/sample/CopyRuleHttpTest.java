@@ -28,6 +28,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Repairs copies over HTTP, in a Spring Boot app. */
 @Tag("extended")
+@Tag("slow")
 class CopyRuleHttpTest extends CopyRuleContract {
 
     private final ObjectMapper json = new ObjectMapper();

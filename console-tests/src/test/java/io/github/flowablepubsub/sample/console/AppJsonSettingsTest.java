@@ -20,6 +20,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The console must not depend on how the app writes its own JSON. */
 @Tag("extended")
+@Tag("slow")
 class AppJsonSettingsTest {
 
     /** Spring Boot 3 and 4 have different properties for numbers, and each ignores the other's. */

@@ -20,6 +20,7 @@ import org.openqa.selenium.By;
 
 /** Checks the console's pages for the waits that a look-up's {@code awaitedAt} lists. A signature is overdue at once. */
 @Tag("extended")
+@Tag("slow")
 class AwaitedAtPageTest extends ConsoleFixture {
 
     private static final String MODEL =

@@ -32,6 +32,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * model nor a statement that fails or hangs may hide the stalls.
  */
 @Tag("extended")
+@Tag("slow")
 class BlindSpotsTest extends ConsoleFixture {
     private static final Path RECIPE = Path.of("../docs/recipes/non-interrupting-event");
 

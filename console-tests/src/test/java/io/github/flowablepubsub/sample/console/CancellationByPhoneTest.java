@@ -27,6 +27,7 @@ import org.openqa.selenium.By;
 
 /** Enters messages for the recipes that cancel several waits at once, in one app, and counts the bookings. */
 @Tag("extended")
+@Tag("slow")
 class CancellationByPhoneTest extends ConsoleFixture {
     private static final String RETURNS =
             """

@@ -31,6 +31,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Cancels orders whose models are unfit for that, follows docs/troubleshooting.md, and counts the bookings. */
 @Tag("extended")
+@Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
 class CancelledOrdersTest extends ConsoleFixture {
     private static final Path RECIPE = Path.of("../docs/recipes/non-interrupting-event");

@@ -37,6 +37,7 @@ import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 
 /** Fetches the console's files with a Basic login and no session, and checks which of them a browser may cache. */
 @Tag("extended")
+@Tag("slow")
 class ConsoleFilesTest {
 
     private static final Path FILES =

@@ -29,6 +29,7 @@ import org.springframework.security.web.SecurityFilterChain;
 
 /** Checks that the console's own requests never make the browser ask for a password. */
 @Tag("extended")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExpiredLoginTest {
 

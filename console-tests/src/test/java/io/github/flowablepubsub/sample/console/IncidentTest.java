@@ -37,6 +37,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")
+@Tag("slow")
 class IncidentTest extends ConsoleFixture {
 
     private static final String NOTHING_TO_DO = "nothing to do";

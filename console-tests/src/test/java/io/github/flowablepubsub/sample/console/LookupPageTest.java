@@ -20,6 +20,7 @@ import org.openqa.selenium.By;
 
 /** Checks the console's pages for a channel whose look-up triggers plain receive tasks. */
 @Tag("extended")
+@Tag("slow")
 class LookupPageTest extends ConsoleFixture {
 
     private static final String MODEL =

@@ -30,6 +30,7 @@ import org.openqa.selenium.By;
  * cancelled, or its deadline passes. Two channels bring its payments, which are overdue at once.
  */
 @Tag("extended")
+@Tag("slow")
 class OrderAdviceTest extends PaymentsFixture {
 
     private static final ChannelId SECOND = new ChannelId(LEGACY, "");

@@ -34,6 +34,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests the console behind an OpenID Connect login. The security configuration and properties come from the manual. */
 @Tag("extended")
+@Tag("slow")
 class SingleSignOnTest {
 
     private static final String ENDPOINT_REQUEST =

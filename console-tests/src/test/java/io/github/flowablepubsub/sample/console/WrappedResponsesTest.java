@@ -14,6 +14,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Follows "Wrapped responses" in docs/console.md. */
 @Tag("extended")
+@Tag("slow")
 class WrappedResponsesTest {
 
     private static final String ADVICE =

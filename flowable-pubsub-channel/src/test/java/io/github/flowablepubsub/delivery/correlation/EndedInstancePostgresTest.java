@@ -6,9 +6,11 @@ import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.Map;
 import org.flowable.common.engine.impl.history.HistoryLevel;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("extended")
 class EndedInstancePostgresTest extends EndedInstanceContract {
 
     EndedInstancePostgresTest() {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which message the delivery timeout fails, when a look-up is also asked about an older, waiting message. */
 @Tag("extended")
+@Tag("slow")
 class LookupTimeoutTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);

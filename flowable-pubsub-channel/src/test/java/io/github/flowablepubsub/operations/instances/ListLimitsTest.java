@@ -42,6 +42,8 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Tests the lists of waits, tokens and jobs with more rows than they read. No job runs unless a test runs it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
+@Tag("slow")
 class ListLimitsTest {
 
     private static final String PROCESS = "order-fulfilment";
@@ -85,7 +87,6 @@ class ListLimitsTest {
     }
 
     @Test
-    @Tag("extended")
     void keysAreShownForMoreWaitingInstancesThanOneQueryTakes() {
         List<String> keys = IntStream.rangeClosed(
                         0, QueryLimits.of("operations.instances.SubscriptionKeys.INSTANCES_PER_QUERY"))
@@ -160,7 +161,6 @@ class ListLimitsTest {
     }
 
     @Test
-    @Tag("extended")
     void theOldestOfTooManyLateJobsAreCounted() {
         String instance = start("failing", "stalled");
         String jobsOfInstance = "PROCESS_INSTANCE_ID_ = '" + instance + "'";
@@ -227,7 +227,6 @@ class ListLimitsTest {
     }
 
     @Test
-    @Tag("extended")
     void moreFailedJobsThanAreGroupedAreCounted_andTheGroupsSayThatTheyAreIncomplete() {
         deadLetterJob();
         rows.copy("ACT_RU_DEADLETTER_JOB", "1 = 1", FailedJobs.MAX_GROUPED, "EXCEPTION_STACK_ID_ = null");

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("extended")
+@Tag("slow")
 class StrandedH2Test extends StrandedContract {
     @Override
     TestDatabase kind() {

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * order must end with the right bookings, events and timers, or show the limit that the manual states.
  */
 @Tag("extended")
+@Tag("slow")
 class InterruptedRecipesTest {
 
     enum Executor {

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * global, and the JDK reads some of them only once.
  */
 @Tag("extended")
+@Tag("slow")
 class OutboundProxyTest {
 
     private final Set<SocketAddress> tokenClients = ConcurrentHashMap.newKeySet();

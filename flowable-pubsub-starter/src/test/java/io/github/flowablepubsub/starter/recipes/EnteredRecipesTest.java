@@ -27,6 +27,7 @@ import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.history.HistoricProcessInstance;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -36,6 +37,7 @@ import org.springframework.beans.factory.annotation.Autowired;
  * messages that the operator enters. Where the channel has a deduplication key, the publisher's message follows each
  * entry.
  */
+@Tag("slow")
 class EnteredRecipesTest extends AllRecipes {
 
     /** No channel's file names this event, so the console may have to ask the operator for the channel. */

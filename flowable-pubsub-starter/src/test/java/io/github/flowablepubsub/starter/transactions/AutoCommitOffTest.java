@@ -15,6 +15,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** The engine's pool hands out connections with auto-commit off. */
 @Tag("extended")
+@Tag("slow")
 @Tag("safe-before-ack")
 @ExtendWith(OutputCaptureExtension.class)
 class AutoCommitOffTest {

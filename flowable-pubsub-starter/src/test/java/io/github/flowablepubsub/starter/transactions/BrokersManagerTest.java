@@ -12,6 +12,7 @@ import org.junit.jupiter.api.condition.DisabledIf;
 
 /** The engine's transaction manager keeps no synchronizations, so Spring neither shares nor returns a connection. */
 @Tag("extended")
+@Tag("slow")
 @DisabledIf(
         value = "io.github.flowablepubsub.starter.transactions.ShopApp#hasAppEngine",
         disabledReason = "Under this manager, the app engine leaks connections while it is built")

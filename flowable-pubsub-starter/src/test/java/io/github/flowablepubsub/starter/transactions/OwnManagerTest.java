@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** The engine has a second data source and a transaction manager for it, which the app's methods don't use. */
 @Tag("extended")
+@Tag("slow")
 class OwnManagerTest extends TwoDatabasesContract {
     OwnManagerTest() {
         super(TestDatabase.POSTGRES, Setup.OWN_MANAGER);

@@ -17,6 +17,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Tests that the long-running step shown in docs/modelling.md survives a node crash. */
 @Tag("extended")
+@Tag("slow")
 class LongStepTest {
 
     private static final int POSITIONS = 3200;
