@@ -7,6 +7,7 @@ import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.events.InboxEvent;
 import io.github.flowablepubsub.events.Measures;
+import io.github.flowablepubsub.modelcheck.ModelFinding;
 import io.github.flowablepubsub.store.InboxTransactions;
 import io.github.flowablepubsub.store.MessageStore;
 import java.io.Closeable;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.flowable.common.engine.api.delegate.event.FlowableEngineEntityEvent;
 import org.flowable.common.engine.api.delegate.event.FlowableEngineEventType;
@@ -54,10 +56,14 @@ final class Node implements AutoCloseable {
 
     /** Returns plugin settings with auto-start off, so that the benchmark decides when the node starts to work. */
     static PubSubSettings settings(String endpoint) {
+        // Some benchmarks deploy a process of their own beside the common one. A baseline may lack this finding.
+        List<String> ignored = Stream.of(ModelFinding.Code.values())
+                .filter(code -> code.name().equals("WAIT_TAKES_MESSAGES"))
+                .map(code -> code + ":" + Models.EVENT_KEY)
+                .toList();
         return new PubSubSettings()
                 .setConnection(PubSubConnection.toEmulator("sample", endpoint))
-                // Some benchmarks deploy a process of their own beside the common one.
-                .setModelCheckIgnore(List.of("WAIT_TAKES_MESSAGES:" + Models.EVENT_KEY))
+                .setModelCheckIgnore(ignored)
                 .setAutoStart(false);
     }
 
