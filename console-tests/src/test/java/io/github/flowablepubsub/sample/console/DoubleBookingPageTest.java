@@ -131,7 +131,8 @@ class DoubleBookingPageTest extends ConsoleFixture {
     @BeforeEach
     void reset() {
         runtime.createProcessInstanceQuery().list().forEach(each -> runtime.deleteProcessInstance(each.getId(), ""));
-        List.of("FLW_PUBSUB_INBOX", "FLW_PUBSUB_DEDUP", "FLW_PUBSUB_AUDIT")
+        // The tests reuse their keys. An earlier instance in the history would make an early message a leftover.
+        List.of("FLW_PUBSUB_INBOX", "FLW_PUBSUB_DEDUP", "FLW_PUBSUB_AUDIT", "ACT_HI_PROCINST")
                 .forEach(table -> database.update("delete from " + table));
         inbox.resume(new ChannelId(RENAMING, ""), "erika", null);
         laterMessages = CONTINUE;
