@@ -43,7 +43,7 @@ class DeadProcessTest {
     void aStoppedAndContinuedProcessBeginsNoStepTwice() {
         try (ChildNode child = child(/* fast= */ true);
                 JobNode survivor = new JobNode(database, server.endpoint(), options -> {}).holdAt(Point.BEFORE_LOCK)) {
-            child.send("STOP");
+            stopBetweenHeartbeats(child);
             survivor.awaitAt(Point.BEFORE_LOCK, ORDERS - THREADS);
 
             child.send("CONT");
@@ -69,6 +69,16 @@ class DeadProcessTest {
             survivor.awaitIdleAfter(ORDERS);
             assertThat(database.count("BEGUN", "1 = 1")).isEqualTo(THREADS + ORDERS);
         }
+    }
+
+    /** A node that is stopped within a heartbeat holds its counter's row, and so keeps its jobs. */
+    private void stopBetweenHeartbeats(ChildNode child) {
+        String rows = "select NAME_ from ACT_GE_PROPERTY";
+        JobNode.eventually("no counter to be locked", () -> {
+            child.send("CONT");
+            child.send("STOP");
+            return database.strings(rows + " for update skip locked").containsAll(database.strings(rows));
+        });
     }
 
     private ChildNode child(boolean fast) {
