@@ -3,7 +3,9 @@ package io.github.flowablepubsub.bench;
 import static io.github.flowablepubsub.bench.BulkRetryBench.millis;
 
 import io.github.flowablepubsub.inbox.InboxFilter;
+import io.github.flowablepubsub.operations.DeadLetterJobs;
 import io.github.flowablepubsub.operations.PubSubInboxService;
+import java.sql.SQLException;
 
 /**
  * Times a bulk discard and a bulk retry of parked messages with their dead-letter jobs. No relay runs, so the retried
@@ -20,10 +22,10 @@ final class BulkRepairBench {
         Db db = server.create();
         try (Node node = ConsoleBench.start(db, "")) {
             PubSubInboxService inbox = node.plugin.runtime().inbox();
-            park(node, db, "A-", count);
+            park(db, "A-", count);
             double discard = millis(() -> inbox.discardAll(PARKED, 0, count, "bench", "obsolete"));
             db.await(JOBS, 0, 0);
-            park(node, db, "B-", count);
+            park(db, "B-", count);
             double retry = millis(() -> inbox.retryAll(PARKED, "bench"));
             db.await(JOBS, 0, 0);
             return new Report(count + " parked messages", "discard, ms", "retry, ms")
@@ -31,11 +33,22 @@ final class BulkRepairBench {
         }
     }
 
-    /** Inserts parked rows, and runs the node until it has created their jobs. */
-    private static void park(Node node, Db db, String prefix, int count) throws Exception {
+    /** Inserts parked rows with their jobs. A node would take minutes to create the jobs. */
+    private static void park(Db db, String prefix, int count) throws SQLException {
         BulkRetryBench.insert(db, prefix, prefix, "PARKED", count);
-        node.plugin.runtime().start();
-        db.await(JOBS, count, 600);
-        node.plugin.runtime().stop();
+        db.sql(
+                """
+                insert into ACT_GE_BYTEARRAY (ID_, REV_, NAME_, BYTES_)
+                select MESSAGE_ID_, 1, 'stacktrace', convert_to(repeat('text ', 200), 'UTF8')
+                from FLW_PUBSUB_INBOX where STATE_ = 'PARKED'
+                """,
+                """
+                insert into ACT_RU_DEADLETTER_JOB (ID_, REV_, TYPE_, EXCLUSIVE_, HANDLER_TYPE_, HANDLER_CFG_,
+                    CORRELATION_ID_, EXCEPTION_STACK_ID_)
+                select MESSAGE_ID_, 1, 'message', false, '%s', ID_, 'flwpubsub' || lpad(cast(ID_ as text), 19, '0'), MESSAGE_ID_
+                from FLW_PUBSUB_INBOX where STATE_ = 'PARKED'
+                """
+                        .formatted(DeadLetterJobs.HANDLER),
+                "analyze");
     }
 }
