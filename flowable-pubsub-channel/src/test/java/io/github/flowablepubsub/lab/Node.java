@@ -5,13 +5,13 @@ import io.github.flowablepubsub.engine.PubSubEngineConfigurator;
 import io.github.flowablepubsub.engine.PubSubRuntime;
 import io.github.flowablepubsub.engine.PubSubSettings;
 import io.github.flowablepubsub.modelcheck.ModelCheckMode;
+import io.github.flowablepubsub.store.LostRaces;
 import io.github.flowablepubsub.testdb.Database;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.flowable.common.engine.api.FlowableOptimisticLockingException;
 import org.flowable.common.engine.impl.interceptor.EngineConfigurationConstants;
 import org.flowable.engine.ProcessEngine;
 import org.flowable.engine.impl.cfg.ProcessEngineConfigurationImpl;
@@ -120,8 +120,8 @@ public final class Node implements AutoCloseable {
             try {
                 stop.run();
                 return;
-            } catch (FlowableOptimisticLockingException e) {
-                if (tries == MAX_CLOSES) {
+            } catch (RuntimeException e) {
+                if (tries == MAX_CLOSES || !LostRaces.isLost(e)) {
                     throw e;
                 }
             }
