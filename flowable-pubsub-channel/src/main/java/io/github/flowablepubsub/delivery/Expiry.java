@@ -119,9 +119,9 @@ final class Expiry {
             }
         }
         // An older message that was still pending at the end may have led to this message's receiver.
-        OffsetDateTime older = end.isAfter(row.now()) || row.correlationKey() == null
-                ? null
-                : session.inbox().lastOlderDelivery(row);
+        boolean lacksReceiver = row.reason() != Reason.NO_EVENT_DEFINITION && row.correlationKey() != null;
+        OffsetDateTime older =
+                lacksReceiver && !end.isAfter(row.now()) ? session.inbox().lastOlderDelivery(row) : null;
         return older != null && older.isAfter(end) ? older.plus(duration) : end;
     }
 
