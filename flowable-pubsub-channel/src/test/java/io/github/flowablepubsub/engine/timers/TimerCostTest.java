@@ -27,13 +27,17 @@ import org.flowable.engine.impl.cfg.StandaloneProcessEngineConfiguration;
 import org.flowable.job.api.Job;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** Counts what the rule for timers costs. No executor runs, so that the test's thread does the work. */
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TimerCostTest {
 
     private static final String PAID = Models.userTask("paid");
@@ -107,7 +111,9 @@ class TimerCostTest {
         }
     }
 
+    /** Runs first, because the others leave channels that are catching up. A called process then costs a statement. */
     @Test
+    @Order(1)
     void aMessageCostsOneStatementOnlyIfATimerMayEndItsWait() {
         String call = "<callActivity id=\"wait\" calledElement=\"child\" flowable:inheritVariables=\"true\"/>";
         lab.node.deployProcess(Models.chain("child", receive("payment")));
