@@ -93,6 +93,15 @@ class DeletedChannelFileTest {
                     .name("SpringBootAutoDeployment")
                     .addString("bundled.channel", channel("bundled", "bundled"))
                     .deploy();
+            // With an app engine, as on Flowable 7, only an app's archive can hold channels. This is what it leaves.
+            if (node.containsBean("flowableAppEngine")) {
+                node.getBean(EventRepositoryService.class)
+                        .createDeployment()
+                        .name("SpringBootAutoDeployment")
+                        .parentDeploymentId("archive")
+                        .addChannelDefinition("bundled.channel", channel("bundled", "bundled"))
+                        .deploy();
+            }
             // The channel "trial" is deployed last, and so takes over the subscription of "kept".
             sql(node).update("update FLW_CHANNEL_DEFINITION set CREATE_TIME_ = current_timestamp where KEY_ = 'trial'");
             await().until(() -> consumed(node).contains("trial"));
