@@ -163,9 +163,10 @@ class AckAfterCorrelationTest {
         try (LogLines lines = new LogLines()) {
             for (int i = 0; i < 40; i++) {
                 if (i % 10 == 5) {
-                    lab.publish("bad", ByteString.copyFrom(new byte[] {(byte) 0xff, 0, 1}), Map.of());
-                    lab.publish("bad", "no JSON, secret-body");
-                    lab.publish("bad", "{}");
+                    // Equal messages would share a lock, and could also be nacked as held back.
+                    lab.publish("bad", ByteString.copyFrom(new byte[] {(byte) 0xff, 0, (byte) i}), Map.of());
+                    lab.publish("bad", "no JSON, secret-body " + i);
+                    lab.publish("bad", "{\"other\": " + i + "}");
                 }
                 lab.startOrder("once", "s" + i);
                 good.add(publish("bad", "s" + i, i));
