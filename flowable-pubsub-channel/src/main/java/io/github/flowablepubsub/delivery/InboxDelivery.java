@@ -213,8 +213,9 @@ public final class InboxDelivery {
      * Locks the lane and reads its next row. Uses one combined call, unless {@code IN_WORK} marks must be cleared or
      * held-back rows reopened between the lock and the read.
      */
-    private static Claim claim(InboxSession session, LaneVisit visit, LaneOrder order) {
+    private Claim claim(InboxSession session, LaneVisit visit, LaneOrder order) {
         if (!visit.mark().isSet() && !LaneOrder.holdsBackAcrossEvents(visit.channel())) {
+            context.correlator().expectedSearches().expectFor(visit.channel(), visit.lane());
             return session.claim(visit.lane());
         }
         return visit.lock(session) ? Claim.ofLockedLane(order.candidate()) : Claim.NOT_LOCKED;

@@ -27,7 +27,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.flowable.eventregistry.model.EventModel;
 import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
@@ -143,15 +142,9 @@ record MessageDrafts(EventDefinitions definitions) {
         ChannelConfig config = channel.config();
         var key = config.channelEventKeyDetection();
         var tenant = config.channelEventTenantIdDetection();
-        boolean hasBean = Stream.of(
-                        config.pipelineDelegateExpression(),
-                        config.deserializerDelegateExpression(),
-                        config.payloadExtractorDelegateExpression(),
-                        config.eventTransformerDelegateExpression(),
-                        config.claimCheckDelegateExpression(),
-                        key == null || config.eventKeyAttribute() != null ? null : key.delegateExpression(),
-                        tenant == null || config.tenantIdAttribute() != null ? null : tenant.delegateExpression())
-                .anyMatch(Objects::nonNull);
+        boolean hasBean = config.readsBodyWithBean()
+                || (key != null && config.eventKeyAttribute() == null && key.delegateExpression() != null)
+                || (tenant != null && config.tenantIdAttribute() == null && tenant.delegateExpression() != null);
         if (hasBean) {
             return "Channel " + channel.id() + " reads its messages with a bean of the application";
         }

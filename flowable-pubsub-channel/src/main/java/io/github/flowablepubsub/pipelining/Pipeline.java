@@ -31,7 +31,7 @@ public final class Pipeline {
         return command.getAttribute(ATTRIBUTE) instanceof Pipeline pipeline ? pipeline : OFF;
     }
 
-    boolean isOn() {
+    public boolean isOn() {
         return executor != null;
     }
 
@@ -47,7 +47,14 @@ public final class Pipeline {
     /** Sends these reads together with the next query, and drops the results of earlier ones. */
     public void expect(Supplier<List<ExpectedRead>> reads) {
         if (executor != null) {
-            executor.prefetch.expect(reads.get());
+            executor.prefetch.expect(reads.get(), /* onlyNext= */ false);
+        }
+    }
+
+    /** Like {@link #expect}, but the result is dropped unless the very next query after that one asks for it. */
+    public void expectNext(ExpectedRead read) {
+        if (executor != null) {
+            executor.prefetch.expect(List.of(read), /* onlyNext= */ true);
         }
     }
 

@@ -33,6 +33,7 @@ final class Prefetch {
     private final Executor executor;
     private final List<Fetched> fetched = new ArrayList<>();
     private List<ExpectedRead> expected = List.of();
+    private boolean onlyNext;
 
     Prefetch(Configuration configuration, Batches batches, Executor executor) {
         this.configuration = configuration;
@@ -40,7 +41,8 @@ final class Prefetch {
         this.executor = executor;
     }
 
-    void expect(List<ExpectedRead> reads) {
+    void expect(List<ExpectedRead> reads, boolean onlyNext) {
+        this.onlyNext = onlyNext;
         expected = reads;
         fetched.clear();
     }
@@ -68,6 +70,9 @@ final class Prefetch {
                     return each.untouched().getAsBoolean() ? each.rows() : null;
                 }
             }
+        }
+        if (onlyNext) {
+            forget();
         }
         return null;
     }

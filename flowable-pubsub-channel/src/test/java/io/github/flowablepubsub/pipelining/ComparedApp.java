@@ -108,6 +108,11 @@ final class ComparedApp implements AutoCloseable {
         seenByApp.clear();
         String key = delivery.key();
         deploy(delivery);
+        if (delivery.kind() == GeneratedDelivery.Wait.CATCH_EVENT
+                || delivery.kind() == GeneratedDelivery.Wait.BOUNDARY_EVENT) {
+            // From a channel's second message on, the search travels with the claim.
+            lab.inbox.messageInState(lab.publish(key, "{\"auftragId\": \"early\"}"), "WAITING");
+        }
         if (delivery.kind() != GeneratedDelivery.Wait.START_EVENT) {
             lab.startProcess(key, delivery.startVariables());
         }

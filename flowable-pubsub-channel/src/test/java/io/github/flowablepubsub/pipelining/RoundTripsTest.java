@@ -80,13 +80,13 @@ class RoundTripsTest {
         return counts.subList(20, 30).stream().sorted().toList();
     }
 
-    /** The claim, the search, the instance's lock with the reads, the writes, and the commit. */
+    /** The claim with the search, the instance's lock with the reads, the writes, and the commit. */
     @Test
-    void theBenchmarksDeliveryTakesFive() throws InterruptedException {
+    void theBenchmarksDeliveryTakesFour() throws InterruptedException {
         lab.channel("event", "{}").node.deployProcess(Models.process("event", Models.catchEvent("wait"), ""));
 
         assertThat(roundTrips("event", order -> lab.startOrder("event", order)).get(5))
-                .isEqualTo(5);
+                .isEqualTo(4);
     }
 
     @Test
@@ -111,7 +111,7 @@ class RoundTripsTest {
                 """
                         + Models.userTask("invoice") + Models.flow("start", "invoice")));
 
-        assertThat(roundTrips("started", order -> {}).get(5)).isEqualTo(5);
+        assertThat(roundTrips("started", order -> {}).get(5)).isEqualTo(4);
     }
 
     @Test

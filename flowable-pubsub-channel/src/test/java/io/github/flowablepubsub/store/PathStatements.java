@@ -231,6 +231,11 @@ final class PathStatements {
                         mapper + ".subscriptions",
                         Map.of("event", Backlog.EVENT, "scopeType", "bpmn", "many", names.subList(0, 3))));
         calls.put(
+                "subscriptionsOfKey",
+                () -> sql.selectList(
+                        mapper + ".subscriptionsOfKey",
+                        Map.of("event", Backlog.EVENT, "scopeType", "bpmn", "key", name)));
+        calls.put(
                 "waiting",
                 () -> sql.selectList(
                         mapper + ".waiting",

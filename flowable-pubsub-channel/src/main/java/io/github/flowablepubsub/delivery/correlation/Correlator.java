@@ -38,6 +38,7 @@ public class Correlator {
 
     private final LocalInstanceLocks localLocks = new LocalInstanceLocks();
     private final Receivers receivers;
+    private final ExpectedSearches expectedSearches;
     private final AppConsumers appConsumers;
     private final WaitingModels waitingModels;
     private final Correlation bySubscriptions;
@@ -61,6 +62,7 @@ public class Correlator {
             CatchingUp catchingUp,
             EarlierTimers timers) {
         this.receivers = new Receivers(engine);
+        this.expectedSearches = new ExpectedSearches(receivers);
         this.appConsumers = new AppConsumers(eventRegistry);
         this.waitingModels = new WaitingModels(receivers, channels);
         this.checks = new TriggerChecks(
@@ -72,7 +74,7 @@ public class Correlator {
                 new InstanceOrder(receivers, channels, olderMessages, catchingUp),
                 timers);
         ReceiverSearch search = new ReceiverSearch(receivers, definitions, appConsumers, checks);
-        this.bySubscriptions = new SubscriptionCorrelation(search);
+        this.bySubscriptions = new SubscriptionCorrelation(search, expectedSearches);
         this.byLookup = new LookupCorrelation(new DelegateExpressions(eventRegistry), definitions, receivers, checks);
         this.queries = new ReceiverQueries(search, reader);
         this.manualDelivery = new ManualDelivery(search, reader, tracing);
@@ -97,6 +99,10 @@ public class Correlator {
 
     public ReceiverQueries queries() {
         return queries;
+    }
+
+    public ExpectedSearches expectedSearches() {
+        return expectedSearches;
     }
 
     public TriggerChecks checks() {

@@ -1,7 +1,6 @@
 package io.github.flowablepubsub.delivery.correlation;
 
 import com.google.common.base.Strings;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.github.flowablepubsub.Internal;
 import io.github.flowablepubsub.channel.pipeline.MessageKeys;
@@ -60,6 +59,7 @@ import org.jspecify.annotations.Nullable;
 public final class Receivers extends BpmnEventRegistryEventConsumer {
 
     private static final String WAITING = EngineMapper.class.getName() + ".waiting";
+    private static final String SEARCH = EngineMapper.class.getName() + ".subscriptions";
 
     public Receivers(ProcessEngineConfigurationImpl engine) {
         super(engine);
@@ -124,7 +124,7 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
         Collection<CorrelationKey> keys = correlationKeys(event);
         List<String> scopeTypes = hasCases() ? List.of(ScopeTypes.BPMN, ScopeTypes.CMMN) : List.of(ScopeTypes.BPMN);
         return Strings.isNullOrEmpty(event.getTenantId()) && !keys.isEmpty()
-                ? findWithoutTenant(scopeTypes, event, keys)
+                ? findWithoutTenant(event, keys)
                 : scopeTypes.stream()
                         .flatMap(scopeType -> findWithFlowable(scopeType, event, keys).stream())
                         .toList();
@@ -143,18 +143,24 @@ public final class Receivers extends BpmnEventRegistryEventConsumer {
      * statement.
      */
     @SuppressWarnings("unchecked") // the statement maps its rows to event subscriptions
-    private static List<EventSubscription> findWithoutTenant(
-            List<String> scopeTypes, EventInstance event, Collection<CorrelationKey> keys) {
-        List<String> configurations =
-                keys.stream().map(CorrelationKey::getValue).toList();
+    private List<EventSubscription> findWithoutTenant(EventInstance event, Collection<CorrelationKey> keys) {
+        ExpectedRead search = searchFor(
+                event.getEventKey(), keys.stream().map(CorrelationKey::getValue).toList());
         return Context.getCommandContext()
                 .getSession(DbSqlSession.class)
-                .selectListWithRawParameter(
-                        EngineMapper.class.getName() + ".subscriptions",
-                        Map.of(
-                                "event", event.getEventKey(),
-                                "scopeType", Iterables.getLast(scopeTypes),
-                                "many", configurations));
+                .selectListWithRawParameter(search.statement(), search.parameter());
+    }
+
+    /** Returns the query for the subscriptions to an event without a tenant. Only that for one key can be pipelined. */
+    ExpectedRead searchFor(String event, List<String> configurations) {
+        String scopeType = hasCases() ? ScopeTypes.CMMN : ScopeTypes.BPMN;
+        return configurations.size() == 1
+                ? new ExpectedRead(
+                        SEARCH + "OfKey",
+                        Map.of("event", event, "scopeType", scopeType, "key", configurations.get(0)),
+                        () -> true)
+                : new ExpectedRead(
+                        SEARCH, Map.of("event", event, "scopeType", scopeType, "many", configurations), () -> true);
     }
 
     boolean hasCases() {

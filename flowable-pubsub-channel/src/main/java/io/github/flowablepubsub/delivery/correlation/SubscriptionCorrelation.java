@@ -20,13 +20,15 @@ final class SubscriptionCorrelation implements Correlation {
 
     private final Receivers receivers;
     private final ReceiverSearch search;
+    private final ExpectedSearches expected;
     private final TriggerChecks checks;
     private final AppConsumers appConsumers;
     private final EventDefinitions definitions;
     private final UniqueStarts uniqueStarts;
     private final LateReplies lateReplies;
 
-    SubscriptionCorrelation(ReceiverSearch search) {
+    SubscriptionCorrelation(ReceiverSearch search, ExpectedSearches expected) {
+        this.expected = expected;
         this.receivers = search.receivers();
         this.search = search;
         this.checks = search.checks();
@@ -72,7 +74,11 @@ final class SubscriptionCorrelation implements Correlation {
      */
     private Found findWithCurrentDefinitions(PendingMessage message, InstanceLocks locks) {
         long changes = definitions.changes();
-        Found found = search.find(message, message.parsed().result(), locks);
+        ReadResult reading = message.parsed().result();
+        if (!locks.wereRequested()) {
+            expected.learnFrom(message, reading);
+        }
+        Found found = search.find(message, reading, locks);
         if (found.targets().isEmpty()) {
             definitions.refresh();
             // Called for its side effect: reloads the event definition, which may increment definitions.changes().
