@@ -17,6 +17,7 @@ record Batches(Configuration configuration, Transaction transaction) {
 
     private static final String SET = "savepoint FLW_PUBSUB_BATCH";
     private static final String RELEASE = "release " + SET;
+    private static final String UNDO = "rollback to " + SET + ";" + RELEASE;
 
     /** Reads a batch's results, beginning with the first. */
     interface Reader<T> {
@@ -29,15 +30,29 @@ record Batches(Configuration configuration, Transaction transaction) {
      * @param savepoint the number of statements before the savepoint; that of all statements for none
      */
     <T> T run(List<BoundStatement> statements, int savepoint, Reader<T> reader) throws SQLException {
+        return run(statements, savepoint, SET, RELEASE, reader);
+    }
+
+    /**
+     * Runs a query, and behind it reads that fail after a second. Nothing watches such a read, so it must not hang. The
+     * rollback restores the session's timeout.
+     */
+    <T> T runBriefly(List<BoundStatement> statements, Reader<T> reader) throws SQLException {
+        return run(statements, 1, SET + ";set local statement_timeout = 1000", UNDO, reader);
+    }
+
+    private <T> T run(List<BoundStatement> statements, int savepoint, String begin, String end, Reader<T> reader)
+            throws SQLException {
         StringJoiner joined = new StringJoiner("\n;"); // the line break ends a comment
         for (int i = 0; i < statements.size(); i++) {
             if (i == savepoint) {
-                joined.add(SET);
+                joined.add(begin);
             }
             joined.add(statements.get(i).text());
         }
-        String text = (savepoint < statements.size() ? joined.add(RELEASE) : joined).toString();
+        String text = (savepoint < statements.size() ? joined.add(end) : joined).toString();
         try (PreparedStatement batch = transaction.getConnection().prepareStatement(text)) {
+            batch.setFetchSize(0); // a rollback would close a cursor
             Integer timeout = configuration.getDefaultStatementTimeout();
             if (timeout != null) {
                 batch.setQueryTimeout(timeout);
@@ -60,7 +75,7 @@ record Batches(Configuration configuration, Transaction transaction) {
      */
     boolean undo() {
         try (Statement statement = transaction.getConnection().createStatement()) {
-            statement.execute("rollback to " + SET + ";" + RELEASE);
+            statement.execute(UNDO);
             return true;
         } catch (SQLException noSavepoint) {
             return false;

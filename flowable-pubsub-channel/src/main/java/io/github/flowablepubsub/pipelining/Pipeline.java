@@ -51,7 +51,10 @@ public final class Pipeline {
         }
     }
 
-    /** Like {@link #expect}, but the result is dropped unless the very next query after that one asks for it. */
+    /**
+     * Like {@link #expect}, but the read is given up after a second, and its result is dropped unless the very next query
+     * after that one asks for it.
+     */
     public void expectNext(ExpectedRead read) {
         if (executor != null) {
             executor.prefetch.expect(List.of(read), /* onlyNext= */ true);

@@ -86,12 +86,13 @@ final class Prefetch {
         List<BoundStatement> statements = new ArrayList<>(List.of(query));
         planned.forEach(each -> statements.add(each.statement()));
         ErrorContext.instance().sql(query.text());
+        Batches.Reader<List<Object>> reader = results -> {
+            List<Object> rows = rowsOf(query, results);
+            keep(planned, results);
+            return rows;
+        };
         try {
-            return batches.run(statements, 1, results -> {
-                List<Object> rows = rowsOf(query, results);
-                keep(planned, results);
-                return rows;
-            });
+            return onlyNext ? batches.runBriefly(statements, reader) : batches.run(statements, 1, reader);
         } catch (SQLException e) {
             if (!batches.undo()) {
                 throw e;

@@ -8,16 +8,21 @@ import io.github.flowablepubsub.lab.Lab;
 import io.github.flowablepubsub.lab.Models;
 import io.github.flowablepubsub.testdb.Database;
 import io.github.flowablepubsub.testdb.TestDatabase;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.flowable.engine.delegate.JavaDelegate;
+import org.flowable.engine.impl.util.CommandContextUtil;
 import org.flowable.eventregistry.api.InboundEventTransformer;
 import org.flowable.eventregistry.impl.transformer.DefaultInboundEventTransformer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,15 +33,17 @@ class SearchWithClaimTest {
     private static final String BY_TYPE = "{\"jsonField\": \"type\"}";
     private static final AtomicInteger GUESSES = new AtomicInteger();
     private static final AtomicReference<Runnable> AFTER_GUESS = new AtomicReference<>();
+    private static final AtomicReference<String> TIMEOUT_OF_STEP = new AtomicReference<>();
     private static Lab lab;
 
     @BeforeAll
     static void start() {
         Database database = TestDatabase.POSTGRES.create();
         InboundEventTransformer same = new DefaultInboundEventTransformer();
+        JavaDelegate read = execution -> TIMEOUT_OF_STEP.set(statementTimeout());
         lab = Lab.start(
                 database,
-                Map.of("same", same),
+                Map.of("same", same, "read", read),
                 settings -> settings,
                 engine ->
                         engine.setDataSource(InterceptedDataSource.wrap(database.pool(), SearchWithClaimTest::watch)));
@@ -44,21 +51,29 @@ class SearchWithClaimTest {
         lab.node.deployProcess(Models.chain("order", Models.catchEvent("wait", "paid"), Models.userTask("invoice")));
     }
 
+    private static String statementTimeout() {
+        Connection connection =
+                CommandContextUtil.getDbSqlSession().getSqlSession().getConnection();
+        try (Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery("show statement_timeout")) {
+            return result.next() ? result.getString(1) : "";
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     private static void watch(InterceptedDataSource.Call call) {
-        if (call.done() && call.isStatement("from flw_pubsub_lane", "from act_ru_event_subscr")) {
+        // A worker may also visit a lane that has no open message.
+        if (call.done()
+                && call.isStatement("from flw_pubsub_lane", "from act_ru_event_subscr")
+                && !lab.inbox.rows("STATE_ = 'OPEN'").isEmpty()) {
             GUESSES.incrementAndGet();
-            // A worker may also visit a lane that has no open message.
-            Runnable once = lab.inbox.rows("STATE_ = 'OPEN'").isEmpty() ? null : AFTER_GUESS.getAndSet(null);
+            Runnable once = AFTER_GUESS.getAndSet(null);
             if (once != null) {
                 CompletableFuture.runAsync(once, task -> new Thread(task).start())
                         .join();
             }
         }
-    }
-
-    @BeforeEach
-    void reset() {
-        GUESSES.set(0);
     }
 
     @AfterAll
@@ -144,10 +159,58 @@ class SearchWithClaimTest {
         String bean = ", \"eventTransformerDelegateExpression\": \"${same}\"";
         channel("bean");
         lab.node.deployEvents(Map.of("bean.channel", Models.channel("bean", "bean-sub", "{}", BY_TYPE, bean)));
+        pay("bean", "bean-1");
+        GUESSES.set(0);
 
-        List.of("bean-1", "bean-2", "bean-3").forEach(order -> pay("bean", order));
+        List.of("bean-2", "bean-3").forEach(order -> pay("bean", order));
 
         assertThat(GUESSES).hasValue(0);
+    }
+
+    /** The query for such a body comes before the search, and so would drop the guess. */
+    @Test
+    void largeBodiesStopTheGuessing() {
+        String body = "{\"type\": \"paid\", \"auftragId\": \"large-%d\", \"other\": \"" + "x".repeat(300_000) + "\"}";
+        firstOutcome(lab.publish(channel("large"), body.formatted(1)));
+        GUESSES.set(0);
+
+        firstOutcome(lab.publish("large", body.formatted(2)));
+
+        assertThat(GUESSES).hasValue(0);
+    }
+
+    @Test
+    void aSearchThatHangsIsReportedAsRunning() throws SQLException {
+        pay(channel("hanging"), "hanging-1");
+        String instance = lab.startOrder("order", "hanging-2");
+        String message;
+        try (Connection other = lab.database.source().getConnection();
+                Statement statement = other.createStatement()) {
+            other.setAutoCommit(false);
+            statement.execute("lock table ACT_RU_EVENT_SUBSCR");
+            message = publish("hanging", "paid", "hanging-2");
+
+            Lab.eventually(
+                    "the mark", () -> lab.inbox.rows("REASON_ = 'IN_WORK'").size() == 1);
+            other.rollback();
+        }
+
+        lab.inbox.messageInState(message, "DONE");
+        assertThat(lab.tasks(instance)).isOne();
+    }
+
+    @Test
+    void theProcessKeepsTheSessionsStatementTimeout() {
+        lab.node.deployProcess(
+                Models.chain("timed", Models.catchEvent("wait", "paid"), Models.service("step", "read")));
+        pay(channel("timed"), "timed-1");
+        lab.startOrder("timed", "timed-2");
+        GUESSES.set(0);
+
+        lab.inbox.messageInState(publish("timed", "paid", "timed-2"), "DONE");
+
+        assertThat(GUESSES).hasPositiveValue();
+        assertThat(TIMEOUT_OF_STEP).hasValue("0");
     }
 
     @Test

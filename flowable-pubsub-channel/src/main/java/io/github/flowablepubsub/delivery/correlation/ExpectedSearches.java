@@ -62,10 +62,12 @@ public final class ExpectedSearches {
         RegisteredChannel channel = message.parsed().channel();
         InboxRow row = message.row();
         if (row != null && Pipeline.current().isOn() && isPlain(channel.config())) {
-            Guess right =
-                    reading instanceof ReadResult.Events read && read.events().size() == 1
-                            ? rightGuess(read.events().get(0), row.lane())
-                            : null;
+            // A large body takes a query of its own, which comes before the search.
+            Guess right = row.bodyBytes() <= InboxRow.SMALL_BODY
+                            && reading instanceof ReadResult.Events read
+                            && read.events().size() == 1
+                    ? rightGuess(read.events().get(0), row.lane())
+                    : null;
             latest.compute(
                     channel.id(),
                     (id, before) ->
