@@ -31,6 +31,7 @@ class WakeUpRaceTest {
 
     private final AtomicInteger wakeUps = new AtomicInteger();
     private volatile StepOrder current = new StepOrder(List.of());
+    private volatile String currentOrder = "";
 
     /** With {@code nodes} = 1, the relay and the process run on the same node. With 2, they run on different nodes. */
     @ParameterizedTest
@@ -45,7 +46,10 @@ class WakeUpRaceTest {
     void aMessageIsDeliveredHoweverItsBufferingInterleavesWithTheCreationOfItsReceiver(
             WakeUpSteps.Waker waker, TestDatabase kind, int nodes) {
         InterceptedDataSource.Interceptor inOrder = call -> {
-            String step = waker.step(call);
+            // A late visit to the previous order's lane also sends a search, together with its claim.
+            boolean ofOtherLane = call.isStatement("flw_pubsub_lane", "flw_pubsub_inbox")
+                    && !call.texts().contains(currentOrder);
+            String step = ofOtherLane ? null : waker.step(call);
             if (step != null && call.done()) {
                 current.done(step);
                 wakeUps.addAndGet(step.equals(WakeUpSteps.WAKE) ? 1 : 0);
@@ -71,6 +75,7 @@ class WakeUpRaceTest {
                 }
                 StepOrder steps = new StepOrder(
                         order.chars().mapToObj(Character::toString).toList());
+                currentOrder = order;
                 current = steps;
                 setting.publish(order, 0);
                 switch (waker) {

@@ -59,7 +59,8 @@ final class WakeUpSteps {
 
     private static @Nullable String relay(InterceptedDataSource.Call call, String receivers) {
         if (call.isStatement("select", receivers)) {
-            boolean locked = call.transaction().stream().anyMatch(sql -> sql.contains("flw_pubsub_lane"));
+            boolean locked = call.isStatement("flw_pubsub_lane")
+                    || call.transaction().stream().anyMatch(sql -> sql.contains("flw_pubsub_lane"));
             return locked ? LOOK_UP : LOOK_AGAIN;
         }
         return call.isCommitOf("flw_pubsub_inbox", ", state_ = ", ", attempts_ = ?") ? COMMIT : null;

@@ -104,7 +104,7 @@ public final class CountedSource {
         if (kind == TestDatabase.MARIADB) {
             cost = StatementCost.of(connection, () -> result[0] = execution.run());
         } else {
-            if (kind != TestDatabase.H2 && sql.stripLeading().startsWith("insert")) {
+            if (kind != TestDatabase.H2 && (sql.stripLeading().startsWith("insert") || sql.contains(";insert"))) {
                 // Warm up first, because a connection's first insert also reads sequences and foreign keys.
                 explained(connection, sql, parameters);
             }

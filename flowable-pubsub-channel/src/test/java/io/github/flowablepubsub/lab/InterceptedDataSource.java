@@ -28,9 +28,10 @@ public final class InterceptedDataSource {
      * A JDBC call that is about to run or, if {@code done} is true, has run.
      *
      * @param sql the SQL in lower case, with single spaces and without comments; empty for a connect or commit
+     * @param texts the values of the statement's text parameters
      * @param transaction the SQL statements of the current transaction so far
      */
-    public record Call(Kind kind, String sql, List<String> transaction, boolean done) {
+    public record Call(Kind kind, String sql, List<String> texts, List<String> transaction, boolean done) {
         public boolean isStatement(String... parts) {
             return kind == Kind.STATEMENT && contains(sql, parts);
         }
@@ -60,7 +61,7 @@ public final class InterceptedDataSource {
             if (!method.getName().equals("getConnection")) {
                 return invoke(source, method, args);
             }
-            interceptor.on(new Call(Kind.CONNECT, "", List.of(), false));
+            interceptor.on(new Call(Kind.CONNECT, "", List.of(), List.of(), false));
             Connection connection = (Connection) invoke(source, method, args);
             return connection(connection, interceptor);
         });
@@ -76,10 +77,10 @@ public final class InterceptedDataSource {
             }
             if (name.equals("commit")) {
                 List<String> transaction = List.copyOf(statements);
-                interceptor.on(new Call(Kind.COMMIT, "", transaction, false));
+                interceptor.on(new Call(Kind.COMMIT, "", List.of(), transaction, false));
                 Object result = invoke(target, method, args);
                 statements.clear();
-                interceptor.on(new Call(Kind.COMMIT, "", transaction, true));
+                interceptor.on(new Call(Kind.COMMIT, "", List.of(), transaction, true));
                 return result;
             }
             if (name.equals("rollback") || name.equals("close")) {
@@ -91,14 +92,18 @@ public final class InterceptedDataSource {
 
     private static PreparedStatement statement(
             @Nullable Object target, String sql, List<String> statements, Interceptor interceptor) {
+        List<String> texts = new ArrayList<>();
         return proxy(PreparedStatement.class, (self, method, args) -> {
+            if (method.getName().equals("setString") && args != null && args[1] instanceof String text) {
+                texts.add(text);
+            }
             if (!method.getName().startsWith("execute")) {
                 return invoke(target, method, args);
             }
-            interceptor.on(new Call(Kind.STATEMENT, sql, List.copyOf(statements), false));
+            interceptor.on(new Call(Kind.STATEMENT, sql, texts, List.copyOf(statements), false));
             Object result = invoke(target, method, args);
             statements.add(sql);
-            interceptor.on(new Call(Kind.STATEMENT, sql, List.copyOf(statements), true));
+            interceptor.on(new Call(Kind.STATEMENT, sql, texts, List.copyOf(statements), true));
             return result;
         });
     }

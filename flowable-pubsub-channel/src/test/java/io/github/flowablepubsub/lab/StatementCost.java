@@ -96,10 +96,10 @@ public final class StatementCost {
         }
     }
 
-    /** Splits a pipelined batch. Its savepoint has no plan. */
+    /** Splits a pipelined batch. Its savepoint and its setting have no plan. */
     private static List<String> statementsOf(String sql) {
-        return Stream.of(sql.split("\n;"))
-                .filter(each -> !each.endsWith("savepoint FLW_PUBSUB_BATCH"))
+        return Stream.of(sql.split(";"))
+                .filter(each -> !each.contains("savepoint FLW_PUBSUB_BATCH") && !each.startsWith("set local "))
                 .toList();
     }
 
