@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests who is blamed for a statement timeout or an exhausted heap. The channel gives up at the process's first failure. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 @Tag("rejection-is-an-outcome")
 class ExceededLimitsTest {
 

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.flowable.eventregistry.api.InboundEventKeyDetector;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * commits. The channel's key detector runs at each read of the message, and deploys the event before the chosen read.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class LateDefinitionTest {
 
     private final AtomicInteger readsUntilDeployment = new AtomicInteger();

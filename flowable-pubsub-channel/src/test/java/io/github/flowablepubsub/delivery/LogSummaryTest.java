@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the log names the first messages of a flood, and counts the others in a periodic summary. */
+@Tag("extended")
 class LogSummaryTest {
 
     private static final int MESSAGES = 60;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the plugin when the database is unavailable at start-up or during a health check. */
+@Tag("extended")
 @Tag("nothing-stops-the-rest")
 class StartTest {
 

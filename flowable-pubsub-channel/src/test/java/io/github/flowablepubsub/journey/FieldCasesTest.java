@@ -26,6 +26,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Regression tests for bugs that were reported in other systems. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 @Tag("nothing-stops-the-rest")
 class FieldCasesTest {
 
@@ -203,7 +204,6 @@ class FieldCasesTest {
      */
     // Regression test for google-cloud-java#2465
     @Test
-    @Tag("extended")
     void aFloodOfDuplicatesTriggersNothingTwiceAndBlocksNoNewMessage() {
         lab.channel("small", "{}");
         int count = 100;

@@ -20,12 +20,14 @@ import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
 import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
 import org.flowable.eventregistry.model.EventModel;
 import org.flowable.job.api.Job;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests which steps get the error {@code CANCELLED_STEP}, and compares that with the bookings that Flowable loses. */
+@Tag("extended")
 class CancelledStepsTest extends SharedShop {
 
     static final String WAIT = "<receiveTask id='wait'>" + receives("paid", BY_ORDER) + "</receiveTask>";

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests which deployments a plain engine refuses in the mode {@code REFUSE}. The node {@link #unchecked} shares the
  * database, and deploys the faulty files that an app had before.
  */
+@Tag("extended")
 class DefaultModeTest {
 
     private static final String PAYMENTS = fixed("paid", "");

@@ -20,6 +20,7 @@ import java.util.Map;
 import org.flowable.engine.RuntimeService;
 import org.flowable.eventsubscription.api.EventSubscription;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
  * Tests the warning for an instance that starts waiting with a null correlation key. The warning is logged once per
  * model element.
  */
+@Tag("extended")
 class NullKeysTest extends SharedShop {
 
     private final LogLines log = new LogLines();

@@ -22,12 +22,14 @@ import org.flowable.eventregistry.impl.runtime.EventInstanceImpl;
 import org.flowable.eventregistry.impl.runtime.EventPayloadInstanceImpl;
 import org.flowable.eventregistry.model.EventModel;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which out parameters get the error {@code SHARED_VARIABLE}, and compares that with what Flowable does. */
+@Tag("extended")
 class SharedVariablesTest extends SharedShop {
 
     private static final String AMOUNT = out("amount", "amount");

@@ -1,7 +1,9 @@
 package io.github.flowablepubsub.operations;
 
 import io.github.flowablepubsub.testdb.TestDatabase;
+import org.junit.jupiter.api.Tag;
 
+@Tag("extended")
 class RepairBatchH2Test extends RepairBatchContract {
     RepairBatchH2Test() {
         super(TestDatabase.H2);

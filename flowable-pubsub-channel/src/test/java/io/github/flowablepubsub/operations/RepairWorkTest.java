@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the work that a repair leaves to the relay. */
+@Tag("extended")
 @Tag("flat-cost")
 class RepairWorkTest {
 

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Delivers generated models with and without pipelining. Flowable's rows, the message's outcome and error, and the calls
  * and exceptions that the app sees must be equal. {@code -Dpipelining.seed} and {@code -Dpipelining.models} choose others.
  */
+@Tag("extended")
 class PipeliningDifferentialTest {
 
     @Test

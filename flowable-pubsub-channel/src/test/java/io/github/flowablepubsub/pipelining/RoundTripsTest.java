@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts a delivery's round trips to PostgreSQL at the socket, from the claim to the commit. */
+@Tag("extended")
 @Tag("spring-boot")
 class RoundTripsTest {
 

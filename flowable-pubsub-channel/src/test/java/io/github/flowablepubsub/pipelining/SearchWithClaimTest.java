@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The search that travels with the claim is a guess, and is older than the reading of the message. */
+@Tag("extended")
 @Tag("spring-boot")
 class SearchWithClaimTest {
 

@@ -48,9 +48,11 @@ import org.flowable.eventregistry.model.EventPayload;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The bytes that reach the topic for nested values, and for values that come from a JSON tree. */
+@Tag("extended")
 class SentValuesTest {
 
     private static final int ROUNDS = Integer.getInteger("values.rounds", 3);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sends without a job: they are published if and only if their transaction commits. */
+@Tag("extended")
 @Tag("spring-boot")
 class SynchronousSendTest {
     private static final AtomicInteger FAILURES = new AtomicInteger();

@@ -24,11 +24,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
 /** End-to-end tests of common message formats, and of the example configurations in {@code docs/message-formats.md}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class MessageCasesTest {
     private static final String ID = "orderId:string:key";
     private static final String XML = "'deserializerType': 'xml'";

@@ -34,6 +34,7 @@ import org.apache.avro.Conversions;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.TestInstance;
  * random seed.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class UnchangedSchemaValuesTest {
     private static final long SEED = Long.getLong("schemas.seed", 1);
     private static final int MESSAGES = 200;

@@ -36,11 +36,13 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Tests that each value is either read unchanged or parks its message. A value may park its message only if the value
  * does not fit the event field's type.
  */
+@Tag("extended")
 class UnchangedValuesTest {
     private static final Map<String, ReaderLab.Channel> CHANNELS = new HashMap<>();
     private static final Map<String, Function<Object, PubsubMessage>> SENDERS = new HashMap<>();

@@ -25,6 +25,7 @@ import org.flowable.eventregistry.api.InboundEventTransformer;
 import org.flowable.eventregistry.impl.event.FlowableEventRegistryEvent;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Follows the advice of each message that is parked for a wrong value, and counts the bookings. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class WrongValueRepairTest {
 
     private static final String XML = "'deserializerType': 'xml'";

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.Document;
 
 /** Tests that an XPath's cost grows with the body, or that the message is parked with a faster form. */
+@Tag("extended")
 @Tag("flat-cost")
 class XPathCostTest {
 
@@ -86,7 +87,6 @@ class XPathCostTest {
                 "/o/*[position() = count(../node())]/n",
                 "/o/*[position() * 2 + 1 = count(//*)]/n"
             })
-    @Tag("extended")
     void anXPathThatPassesOverTheListForEachItemIsRefusedOnALongList(String xpath) {
         assertThat(read(lines(500), xpath)).isIn("499", "500");
         assertThatThrownBy(() -> read(lines(6000), xpath))
@@ -96,7 +96,6 @@ class XPathCostTest {
 
     /** Without a limit, the JDK would sort the matches for hours. The timeout only ends such a run. */
     @Test
-    @Tag("extended")
     @Tag("slow")
     @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void anXPathThatSelectsTheListAgainForEachItemIsRefusedOnALongList() {
@@ -109,7 +108,6 @@ class XPathCostTest {
     }
 
     @Test
-    @Tag("extended")
     void aPositionAmongManyTextsIsRefused() {
         byte[] xml = ("<o>" + "x<br/>".repeat(6000) + "</o>").getBytes(UTF_8);
 
@@ -117,7 +115,6 @@ class XPathCostTest {
     }
 
     @Test
-    @Tag("extended")
     void tenTimesTheElementsAreRefusedWithinTwelveTimesTheMemory() {
         byte[] few = elements(120_000);
         byte[] many = elements(1_200_000);

@@ -19,11 +19,13 @@ import org.flowable.engine.ManagementService;
 import org.flowable.engine.delegate.JavaDelegate;
 import org.flowable.task.api.Task;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a channel recognizes as a repeat if it names no deduplication key. Each delivery starts one booking. */
+@Tag("extended")
 class DefaultDeduplicationTest {
     private static final AtomicBoolean FAILS = new AtomicBoolean();
     private static final JavaDelegate STEP = execution -> {

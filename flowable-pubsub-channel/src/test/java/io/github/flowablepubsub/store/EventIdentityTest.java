@@ -12,11 +12,13 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a channel file says what identifies an event. Each delivery starts one booking. */
+@Tag("extended")
 class EventIdentityTest {
     private static final Lab LAB = Lab.start(TestDatabase.H2);
     private static final AtomicInteger NAMES = new AtomicInteger();

@@ -24,11 +24,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A nightly job sends the same CloudEvent each night. Each delivery starts one run. */
+@Tag("extended")
 class LateRepeatTest {
     private static final Duration NIGHT = Duration.ofDays(1);
     private static final Map<String, String> NIGHTLY = Map.of("ce-source", "//scheduler", "ce-id", "nightly");

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests start-up when another schema has an inbox too. Unless a schema is configured, Flowable looks for a table in all
  * schemas.
  */
+@Tag("extended")
 @Tag("spring-boot")
 class OtherSchemaTest {
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how many unacked messages a node accepts from Pub/Sub, and when the node stops pulling. */
+@Tag("extended")
 @Tag("nothing-stops-the-rest")
 class FlowControlTest {
 
@@ -26,7 +27,6 @@ class FlowControlTest {
      * deadlines. Each expired deadline uses up a delivery attempt.
      */
     @Test
-    @Tag("extended")
     void pubSubSendsNoMoreUnackedMessagesThanFitInTheNodesMemoryLimit() {
         try (BillingLab lab = new BillingLab(settings -> settings.setMaxMessageMemory(OF_A_256_MB_HEAP))) {
             lab.channel("slow", DIRECT, "{}", FIVE_ATTEMPTS);
@@ -65,7 +65,6 @@ class FlowControlTest {
     }
 
     @Test
-    @Tag("extended")
     void aNewStreamsLimitIsReducedByOutstandingMessages_untilTheyAreAcked() {
         try (BillingLab lab = new BillingLab()) {
             lab.channel("orders", DIRECT, "{'maxOutstandingMessages': 10}");
@@ -110,7 +109,6 @@ class FlowControlTest {
     }
 
     @Test
-    @Tag("extended")
     void aConsumerPausedByItsBacklogResumesBelowTheLimitIfOnlyWaitingMessagesAreLeft() {
         try (BillingLab lab = new BillingLab()) {
             lab.channel("orders", "{}", "{'pauseAtBacklog': 20}");
@@ -128,7 +126,6 @@ class FlowControlTest {
     }
 
     @Test
-    @Tag("extended")
     void aStreamWithAnOutdatedFlowControlLimitIsReplacedEvenIfPubSubKeepsItOpen() {
         try (BillingLab lab = new BillingLab(settings -> settings.setMaxMessageMemory(OF_A_256_MB_HEAP))) {
             lab.channel("orders", DIRECT);
@@ -146,7 +143,6 @@ class FlowControlTest {
     }
 
     @Test
-    @Tag("extended")
     void outstandingMessagesAreNotRedeliveredWhenPubSubKeepsClosingTheStream() {
         try (BillingLab lab = new BillingLab()) {
             lab.channel("orders", DIRECT, "{'maxOutstandingMessages': 10}");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Later messages of a Pub/Sub ordering key do not overtake one that was nacked. */
+@Tag("extended")
 @Tag("one-at-a-time")
 class NackOrderTest {
 
@@ -82,7 +83,6 @@ class NackOrderTest {
      * a nack can therefore be handled concurrently.
      */
     @Test
-    @Tag("extended")
     void withParallelStreamsLaterMessagesOfAnOrderingKeyDoNotOvertakeAMessageWithoutAReceiver() {
         try (BillingLab lab = new BillingLab()) {
             lab.channel(

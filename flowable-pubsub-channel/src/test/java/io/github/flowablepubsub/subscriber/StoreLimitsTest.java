@@ -27,6 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Tests that a consumer stores and counts more messages than fit in one batch. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 @Tag("safe-before-ack")
 class StoreLimitsTest {
 

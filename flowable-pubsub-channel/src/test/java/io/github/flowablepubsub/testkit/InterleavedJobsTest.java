@@ -13,6 +13,7 @@ import io.github.flowablepubsub.server.Interleavings;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests which cancelled jobs fail the interleavings, and the jobs of asynchronous signals, which have no instance. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class InterleavedJobsTest {
 
     private static final String GATEWAY = "<exclusiveGateway id='first' flowable:async='true'/>";

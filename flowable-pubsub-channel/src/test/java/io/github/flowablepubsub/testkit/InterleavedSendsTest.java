@@ -9,11 +9,13 @@ import io.github.flowablepubsub.server.Interleavings;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** The kit waits for the synchronous sends of a delivery, which another thread publishes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class InterleavedSendsTest {
 
     private final InterleavingsLab kit = new InterleavingsLab(TestDatabase.H2);

@@ -6,10 +6,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The alerts that follow a counter fire for an hour after it has counted, across restarts and gaps in the scrapes. */
+@Tag("extended")
 class CounterAlertsTest {
 
     /**

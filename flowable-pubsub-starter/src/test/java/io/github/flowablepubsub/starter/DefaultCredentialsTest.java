@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.springframework.context.support.GenericApplicationContext;
  * credentials, so Google's default credentials are never looked up.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class DefaultCredentialsTest {
 
     private static final String ORDERS = "projects/shop/topics/orders";

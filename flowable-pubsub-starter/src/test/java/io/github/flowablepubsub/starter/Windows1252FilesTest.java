@@ -19,11 +19,13 @@ import org.flowable.engine.HistoryService;
 import org.flowable.eventregistry.api.EventRepositoryService;
 import org.flowable.variable.api.history.HistoricVariableInstance;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Upgrades an app whose Windows-1252 files an earlier release has converted to UTF-8, and deployed. */
+@Tag("extended")
 class Windows1252FilesTest {
 
     private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestInstance;
  * or delete a definition, on the same node or another, while the old definition is cached.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 @Tag("no-missed-wake-up")
 class DefinitionChangeTest {
 

@@ -19,6 +19,7 @@ import org.flowable.eventregistry.api.EventRegistryProcessingInfo;
 import org.flowable.eventregistry.impl.DefaultInboundEventProcessor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests apps that have replaced a part of the event registry, which Pub/Sub channels never call. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class BypassedExtensionsTest {
 
     private final Lab lab = Lab.start(TestDatabase.H2);

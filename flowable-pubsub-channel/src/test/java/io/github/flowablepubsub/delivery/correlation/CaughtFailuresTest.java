@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests event consumers and hooks that start an instance, and catch the failure of its first step. */
+@Tag("extended")
 @Tag("one-transaction")
 class CaughtFailuresTest {
 

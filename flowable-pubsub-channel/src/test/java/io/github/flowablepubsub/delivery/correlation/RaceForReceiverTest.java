@@ -19,6 +19,7 @@ import org.junit.jupiter.api.TestInstance;
  * receiver instead of being parked.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 @Tag("rejection-is-an-outcome")
 class RaceForReceiverTest {
 

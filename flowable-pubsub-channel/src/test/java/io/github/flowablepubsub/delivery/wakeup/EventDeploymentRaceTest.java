@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An event's deployment commits after a delivery attempt has missed it, but before the row is seen as waiting. */
+@Tag("extended")
 @Tag("no-missed-wake-up")
 class EventDeploymentRaceTest {
     private static final AtomicBoolean HOLD = new AtomicBoolean();

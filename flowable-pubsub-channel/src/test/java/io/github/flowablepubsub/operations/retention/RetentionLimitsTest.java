@@ -24,6 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Tests that retention reaches the rows and channels beyond each of its limits. The node is not started. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class RetentionLimitsTest {
 
     private static final String CHANNEL = "orderReplies";
@@ -122,7 +123,6 @@ class RetentionLimitsTest {
     }
 
     @Test
-    @Tag("extended")
     void undeployedChannelsBeyondTheLimitAreCleanedAnHourAfterTheOthers() {
         undeployedChannels(QueryLimits.of("operations.retention.Retention.MAX_CHANNELS") + 1);
         Retention retention = retention();

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Tests the search for an order, and for similar keys, with more rows than they read. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class SearchLimitsTest {
 
     private static final String PROCESS = "order-fulfilment";
@@ -237,7 +238,6 @@ class SearchLimitsTest {
     }
 
     @Test
-    @Tag("extended")
     void aWaitWithASimilarKeyIsFoundByTheLastQuery_behindMoreNewerWaitsThanAreCompared() {
         Map<String, String> inQueryOrder = new HashMap<>();
         Spellings.variants(LONG_KEY).forEach(variant -> inQueryOrder.put(hash(variant), variant));
@@ -256,7 +256,6 @@ class SearchLimitsTest {
     }
 
     @Test
-    @Tag("extended")
     void aMessageWithASimilarKeyIsFoundByTheLastQuery_behindMoreNewerMessagesThanAreCompared() {
         List<String> variants = Spellings.variants(LONG_KEY);
         assertThat(variants).hasSizeGreaterThan(QueryLimits.of("operations.timeline.SimilarMessages.KEYS_PER_QUERY"));

@@ -10,8 +10,10 @@ import io.github.flowablepubsub.operations.Timeline;
 import io.github.flowablepubsub.testdb.TestDatabase;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class TimelineH2Test extends TimelineContract {
     @Override
     TestDatabase kind() {
