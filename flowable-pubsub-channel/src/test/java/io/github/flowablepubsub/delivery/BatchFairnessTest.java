@@ -34,6 +34,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("nothing-stops-the-rest")
 @Tag("spring-boot")
 @Tag("extended")
+@Tag("slow")
 class BatchFairnessTest {
 
     private static final String BY_TYPE = "{\"jsonField\": \"type\"}";

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("nothing-stops-the-rest")
 @Tag("spring-boot")
 @Tag("extended")
+@Tag("slow")
 public class HarmfulMessageTest {
 
     /** Close to Pub/Sub's maximum message size. */

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("spring-boot")
 @Tag("extended")
+@Tag("slow")
 class SessionTimeoutTest {
 
     private static final String IMPATIENT =

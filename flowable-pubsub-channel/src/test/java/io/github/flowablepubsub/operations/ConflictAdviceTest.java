@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * follows the advice, and checks how often the process books the payment.
  */
 @Tag("extended")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConflictAdviceTest {
 

@@ -23,6 +23,7 @@ import org.w3c.dom.Document;
 
 /** Tests that an XPath's cost grows with the body, or that the message is parked with a faster form. */
 @Tag("extended")
+@Tag("slow")
 @Tag("flat-cost")
 class XPathCostTest {
 
@@ -96,7 +97,6 @@ class XPathCostTest {
 
     /** Without a limit, the JDK would sort the matches for hours. The timeout only ends such a run. */
     @Test
-    @Tag("slow")
     @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void anXPathThatSelectsTheListAgainForEachItemIsRefusedOnALongList() {
         String xpath = "count(/o/*/following-sibling::*)";

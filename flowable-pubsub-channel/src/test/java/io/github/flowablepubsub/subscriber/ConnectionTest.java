@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("outages-are-reported")
 @Tag("extended")
+@Tag("slow")
 class ConnectionTest {
 
     private static final String SUB = "completed-sub";

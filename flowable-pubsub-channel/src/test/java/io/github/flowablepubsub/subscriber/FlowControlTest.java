@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how many unacked messages a node accepts from Pub/Sub, and when the node stops pulling. */
 @Tag("extended")
+@Tag("slow")
 @Tag("nothing-stops-the-rest")
 class FlowControlTest {
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Later messages of a Pub/Sub ordering key do not overtake one that was nacked. */
 @Tag("extended")
+@Tag("slow")
 @Tag("one-at-a-time")
 class NackOrderTest {
 

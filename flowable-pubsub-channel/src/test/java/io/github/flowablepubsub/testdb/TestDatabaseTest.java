@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks the settings of the test databases, because the tests that rely on them would not notice a mistake. */
 @Tag("extended")
+@Tag("slow")
 class TestDatabaseTest {
 
     private static String one(Database database, String query) {

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("extended")
+@Tag("slow")
 class InboxResetTest {
 
     /** Compares the engine's row counts per table, as Flowable's own check for a clean database after a test does. */

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 /** Tests what fails the interleavings, what they refuse, and what they leave behind. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("extended")
+@Tag("slow")
 class InterleavingFailuresTest {
 
     private static final String TIMER = "<timerEventDefinition><timeDuration>P1D</timeDuration></timerEventDefinition>";

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how a slow and a healthy channel share one node's workers, connections and memory. */
 @Tag("nothing-stops-the-rest")
 @Tag("extended")
+@Tag("slow")
 @Tag("spring-boot")
 class SharedCapacityTest {
 

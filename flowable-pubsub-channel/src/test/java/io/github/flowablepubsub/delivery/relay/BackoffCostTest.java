@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("flat-cost")
 @Tag("extended")
+@Tag("slow")
 class BackoffCostTest {
 
     private static final int GOOD = 10;

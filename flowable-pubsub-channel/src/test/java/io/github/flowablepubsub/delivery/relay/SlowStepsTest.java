@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("nothing-stops-the-rest")
 @Tag("spring-boot")
 @Tag("extended")
+@Tag("slow")
 class SlowStepsTest {
     private final PubSubServer server = PubSubServer.start();
     private final Database database = TestDatabase.H2.create();

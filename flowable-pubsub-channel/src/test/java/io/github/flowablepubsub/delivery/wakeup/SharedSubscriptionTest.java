@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 @Tag("flat-cost")
 @Tag("no-missed-wake-up")
 @Tag("extended")
+@Tag("slow")
 class SharedSubscriptionTest {
 
     private static final int FEW = 6;

@@ -25,6 +25,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * plugin's jar, then the channel file.
  */
 @Tag("extended")
+@Tag("slow")
 class FirstDeployTest {
 
     private static final String NO_CHANNEL_FILE = "--flowable.eventregistry.resource-suffixes=**.event";

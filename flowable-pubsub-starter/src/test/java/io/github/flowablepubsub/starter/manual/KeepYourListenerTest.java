@@ -31,6 +31,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Follows {@code docs/look-up.md}, with Spring Boot on PostgreSQL. */
 @Tag("extended")
+@Tag("slow")
 class KeepYourListenerTest {
 
     private static final String SUBSCRIPTION = "orders-sub";

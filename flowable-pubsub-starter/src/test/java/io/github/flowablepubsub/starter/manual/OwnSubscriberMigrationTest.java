@@ -40,6 +40,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Follows {@code docs/migration.md} from an app's own subscriber to a channel, and back. */
 @Tag("extended")
+@Tag("slow")
 class OwnSubscriberMigrationTest {
 
     private static final String SUBSCRIPTION = "payments-sub";

@@ -21,6 +21,7 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
 
 /** The example of {@code docs/interleavings.md}. */
 @Tag("extended")
+@Tag("slow")
 @DirtiesContext // Other tests look for the threads of their own app.
 @TestPropertySource(
         properties = {
