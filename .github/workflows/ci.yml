@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # A pull request runs the stages of `.ci/run`. A push to main adds those of `.ci/run matrix`.
+        # A pull request runs the stages of `.ci/run`, and `compatibility`. A push to main runs all of `.ci/run matrix` too.
         stage: >-
           ${{ fromJSON(github.event_name == 'pull_request'
           && '["readme", "compatibility", "site", "lint", "flowable-8", "cases"]'
